@@ -99,6 +99,7 @@ faults schedules="10000":
 jobs schedules="100000":
     HUDDLE_SCHEDULES={{schedules}} cargo test --release --workspace --test huddle_agent no_job_is_lost -- --nocapture
     HUDDLE_SCHEDULES=$(({{schedules}} / 10)) cargo test --release --package huddle-sim --test library outages::random
+    HUDDLE_SCHEDULES=$(({{schedules}} / 10)) cargo test --release --package huddle-sim --test library deadlines::faults
     HUDDLE_SCHEDULES=$(({{schedules}} / 5)) cargo test --release --package huddle-sim --test library embedding::random
     HUDDLE_SCHEDULES={{schedules}} cargo test --release --package huddle-sim --test library sites::random::the_promises_hold_under
     HUDDLE_SCHEDULES=$(({{schedules}} / 50)) cargo test --release --package huddle-sim --test library sites::random::the_promises_hold_in

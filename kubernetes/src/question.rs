@@ -24,7 +24,7 @@
 //!     let node = container.node(name);
 //!     container.attribute(node, "cpu", 4);
 //! }
-//! let web = Listed { kind: 0, arrives: 0, runs: None, estimate: None, worth: None };
+//! let web = Listed::default();
 //! let mut plan = Plan::new("two", Instance { container: container.build(), ..Instance::default() });
 //! plan.work = Workload {
 //!     resources: vec![Resource { name: "cpu".into(), in_units: false }],
@@ -444,6 +444,7 @@ impl<'a> Cluster<'a> {
                 runs: None,
                 estimate: None,
                 worth: None,
+                patience: None,
                 entry,
                 kind: kind as u32,
             };

@@ -48,7 +48,7 @@ class Bidder:
         """Is called once for each bid, with the same `lot`. A lot that is lost has a payment of 0.
 
         For a request, that is after the run. For a job, it is as soon as the job has started, or no award
-        can come any more.
+        can come any more. `lot.price` is what the winner pays.
         """
 
     def score(self, task: Lot) -> float:
@@ -124,9 +124,10 @@ class _Kept:
 
 def reduced(lot: Lot) -> tuple[type[_Kept], tuple[dict[str, Any]]]:
     """How to copy a lot."""
-    names = ("name", "attributes", "demand", "credits", "count", "score")
+    names = ("name", "attributes", "demand", "credits", "count", "price", "score")
     attributes = {name: getattr(lot, name) for name in names if hasattr(lot, name)}
-    job = lot.job and _Kept({name: getattr(lot.job, name) for name in ("id", "worth", "kind")})
+    of_job = ("id", "worth", "kind", "hops", "latency", "lifetime")
+    job = lot.job and _Kept({name: getattr(lot.job, name) for name in of_job})
     return _Kept, (attributes | {"job": job},)
 
 

@@ -4,9 +4,10 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use huddle_sim::model::bidder::{self, Bidder, BidderSpec};
+use huddle_sim::model::job::JobRef;
 use huddle_sim::model::route::Place;
 use huddle_sim::model::{Attributes, Demand, Resource};
-use huddle_sim::plan::SECOND;
+use huddle_sim::plan::{MILLISECOND, SECOND};
 use pyo3::exceptions::{PyAttributeError, PyTypeError};
 use pyo3::intern;
 use pyo3::prelude::*;
@@ -69,12 +70,16 @@ impl Lot {
     /// Its job; `None` for a request node.
     #[getter]
     fn job(&self) -> Option<JobOfLot> {
-        let job = self.lot.job?;
         Some(JobOfLot {
-            id: job.id,
-            worth: job.worth.map(|worth| worth.to_f64()),
-            kind: self.lot.description.kind_of_job.as_deref()?.to_owned(),
+            job: self.lot.job?,
+            lot: self.lot.clone(),
         })
+    }
+
+    /// In `Bidder.outcome`, what the winner of this lot pays for it; `None` if nobody has won it.
+    #[getter]
+    fn price(&self) -> Option<f64> {
+        self.lot.price
     }
 
     /// Tasks of a job that differ only in their names are one lot. In `Bidder.outcome`, this is how many
@@ -105,14 +110,53 @@ impl Lot {
 }
 
 /// The job to which a lot belongs.
-#[pyclass(frozen, get_all, module = "huddle")]
+#[pyclass(frozen, module = "huddle")]
 pub struct JobOfLot {
+    job: JobRef,
+    lot: bidder::Lot,
+}
+
+#[pymethods]
+impl JobOfLot {
     /// Its number.
-    id: u32,
+    #[getter]
+    fn id(&self) -> u32 {
+        self.job.id
+    }
+
     /// The most that its owner pays; `None` if the scenario states no `worth`.
-    worth: Option<f64>,
+    #[getter]
+    fn worth(&self) -> Option<f64> {
+        self.job.worth.map(|worth| worth.to_f64())
+    }
+
     /// The name of its kind.
-    kind: String,
+    #[getter]
+    fn kind(&self) -> &str {
+        self.lot
+            .description
+            .kind_of_job
+            .as_deref()
+            .unwrap_or_default()
+    }
+
+    /// The fewest hops from its entry to this node; `None` if no path leads here.
+    #[getter]
+    fn hops(&self) -> Option<u32> {
+        Some(self.lot.distance()?.hops)
+    }
+
+    /// The least mean latency from its entry to this node, in milliseconds.
+    #[getter]
+    fn latency(&self) -> Option<f64> {
+        Some(self.lot.distance()?.latency as f64 / MILLISECOND as f64)
+    }
+
+    /// For how many seconds it runs; `None` if it never ends.
+    #[getter]
+    fn lifetime(&self) -> Option<f64> {
+        Some(self.job.lifetime? as f64 / SECOND as f64)
+    }
 }
 
 /// What a bidder knows of its node.

@@ -1,7 +1,7 @@
 //! The bounds of what bidders see, for the observation space of an environment. They must hold in
 //! every episode, so also for other samples of the attributes, and after events.
 
-use huddle_sim::model::job::{FREE, JOB_WORTH, Worth};
+use huddle_sim::model::job::{FREE, JOB_FACTS, JOB_WORTH, Worth};
 use huddle_sim::model::{
     Bounds, Condition, ContainerId, Demand, Expression, RequestNode, Resource, Value, Variable,
     WHOLE,
@@ -110,6 +110,9 @@ impl Problems<'_> {
         if self.plan.workload().is_some() {
             if name == JOB_WORTH {
                 return self.worth();
+            }
+            if JOB_FACTS.contains(&name) {
+                return Bounds::of([0.0, f64::INFINITY]);
             }
             if let Some(resource) = name.strip_prefix(FREE) {
                 return self.capacity(resource);

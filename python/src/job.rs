@@ -6,7 +6,7 @@ use std::sync::Arc;
 use huddle_sim::agent::{JobEvent, JobId, JobSpec, Tasks};
 use huddle_sim::model::job::{Bidder, NoDeal, Place, Share};
 use huddle_sim::model::{ContainerId, Credits, FreeCapacity, Resource};
-use huddle_sim::plan::{Payment, SECOND};
+use huddle_sim::plan::{Nanos, Payment, SECOND};
 use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
 use pyo3::types::{PyBytes, PyDict, PyTuple};
@@ -26,16 +26,21 @@ pub struct Job {
     pub resources: Arc<[Resource]>,
     /// Whether bids or payments depend on its worth, so that messages must carry that.
     pub needs_worth: bool,
+    /// The size of what else formulas read of it.
+    pub fact_bytes: usize,
 }
 
 impl Job {
-    /// Its size in a message: 4 bytes for its id, 8 for each demand and for a worth that counts, and 16 for each condition.
+    /// Its size in a message: 4 bytes for its id, 8 for each demand, for a patience and for a worth
+    /// that counts, and 16 for each condition.
     pub fn wire_bytes(&self) -> usize {
         let kind = &self.spec.kind;
         let has_worth = self.needs_worth && self.spec.worth.is_some();
         4 + usize::from(has_worth) * 8
             + kind.demands.len() * self.resources.len() * 8
             + kind.conditions.len() * 16
+            + self.spec.start_by.map_or(0, |_| 8)
+            + self.fact_bytes
     }
 
     /// The positions of the tasks with these names, or of all tasks.
@@ -117,8 +122,20 @@ impl Job {
         self.spec.worth.map(Credits::to_f64)
     }
 
-    /// For how many seconds its user expects it to run, if the user says. No node knows the true
-    /// time.
+    /// For how many seconds it runs, if a formula of the scenario reads `job.lifetime`.
+    #[getter]
+    fn lifetime(&self) -> Option<f64> {
+        self.spec.lifetime.map(|nanos| nanos as f64 / SECOND as f64)
+    }
+
+    /// The time of the run, in seconds, at which its patience ends; `None` if it has none. The jobs
+    /// that `JobNode.jobs` and `JobNode.interrupted` give have none once they have started.
+    #[getter]
+    fn start_by(&self) -> Option<f64> {
+        self.spec.start_by.map(|nanos| nanos as f64 / SECOND as f64)
+    }
+
+    /// For how many seconds its user expects it to run, if the user says.
     #[getter]
     fn estimate(&self) -> Option<f64> {
         self.spec.estimate.map(|nanos| nanos as f64 / SECOND as f64)
@@ -161,6 +178,8 @@ pub struct Allocations {
     pub resources: Arc<[Resource]>,
     /// The names of all nodes.
     pub names: Arc<[String]>,
+    /// The time of the present step.
+    pub now: Nanos,
     pub free: FreeCapacity,
     pub jobs: BTreeMap<JobId, (Job, Tasks)>,
 }
@@ -314,6 +333,11 @@ impl JobNode {
         Ok(allocations.may_run(job, &tasks) && allocations.bidder.capacity().holds(demands))
     }
 
+    /// Whether the patience of a job has ended. It cannot start any more, so drop it.
+    fn is_abandoned(&self, job: &Job) -> PyResult<bool> {
+        Ok(job.spec.is_abandoned(self.allocations()?.now))
+    }
+
     /// What this node bids for the tasks of a job, or for those named, by the rule of the scenario;
     /// `None` if it cannot take them now.
     #[pyo3(signature = (job, tasks = None))]
@@ -357,7 +381,8 @@ impl JobNode {
             )));
         }
         change(slf, |allocations, effects| {
-            if tasks.is_empty() || !allocations.may_run(job, &tasks) {
+            let is_abandoned = job.spec.is_abandoned(allocations.now);
+            if is_abandoned || tasks.is_empty() || !allocations.may_run(job, &tasks) {
                 return Vec::new();
             }
             let is_market = allocations.payment != Payment::None;
@@ -396,7 +421,8 @@ impl JobNode {
 
     /// Starts a job, and returns whether it did. Without `reservations`, all of its tasks run here,
     /// if they fit. Otherwise each task runs where it was reserved, and this node, which must hold
-    /// one of them, is told when the job ends.
+    /// one of them, is told when the job ends. A job that is abandoned does not start, and what it
+    /// holds here is released.
     ///
     /// Under `payment: price`, `payment` is what its node pays, or a dict with that of each node. It is
     /// negative if the node is paid. Under `first_price`, nodes pay their bids.
@@ -414,6 +440,12 @@ impl JobNode {
         let id = job.spec.id;
         let rule = slf.borrow().allocations()?.payment;
         deal::check_rule(rule, payment.is_some())?;
+        if slf.borrow().is_abandoned(job)? {
+            if reservations.is_some() {
+                Self::release(slf, job)?;
+            }
+            return Ok(false);
+        }
         let mut reservations = match reservations {
             Some(reservations) => reservations,
             None => match Self::reserve(slf, job, None)? {
@@ -438,7 +470,10 @@ impl JobNode {
             deal = Some(deal::new(&job.spec, shares, payment, &names)?);
         }
         let places = reservations.iter().map(Reservation::place).collect();
-        change(slf, |_, effects| {
+        change(slf, |allocations, effects| {
+            if let Some((held, _)) = allocations.jobs.get_mut(&id) {
+                held.spec = held.spec.after_start();
+            }
             effects.extend(deal.map(|deal| Effect::Report(id, JobEvent::Deal(Arc::new(deal)))));
             effects.push(Effect::Report(id, JobEvent::Started(places)));
             effects.push(Effect::StartTask(id));

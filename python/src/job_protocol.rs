@@ -60,6 +60,10 @@ impl Describe for Description {
         &[Payment::FirstPrice, Payment::Price]
     }
 
+    fn heeds_patience(&self) -> bool {
+        true
+    }
+
     fn records_numbers(&self) -> bool {
         true
     }
@@ -84,6 +88,7 @@ impl PythonJobProtocol {
         Job {
             entry: self.names[spec.entry.index()].clone(),
             needs_worth: self.scoring.needs_worth(),
+            fact_bytes: self.scoring.bytes_of_facts(),
             resources: Arc::clone(&self.resources),
             spec,
         }
@@ -211,6 +216,7 @@ impl Protocol for PythonJobProtocol {
             payment: self.scoring.payment(),
             names: Arc::clone(&self.names),
             resources: Arc::clone(&self.resources),
+            now: 0,
             jobs: BTreeMap::new(),
         };
         Worker {
@@ -226,6 +232,9 @@ impl Protocol for PythonJobProtocol {
         now: Nanos,
         effects: &mut E,
     ) {
+        if let Some(allocations) = &mut worker.allocations {
+            allocations.now = now;
+        }
         self.class
             .step(&mut worker.agent, now, effects, |agent, node, _| {
                 let node = node.cast::<JobNode>()?;

@@ -352,7 +352,7 @@ fn trace_auction(folder: &Path, job: u32, recording: &mut Recording) -> Result<(
              changed since it was recorded.",
         ));
     }
-    recording.jobs.auctions = auctions::records(&plan, outcome.jobs());
+    recording.jobs.auctions = auctions::records(&outcome.run, outcome.jobs());
     if recording.jobs.auctions.is_empty() {
         return Err(Refusal::invalid(format!(
             "No node asked others about job {job}."

@@ -147,6 +147,7 @@ impl Scene {
             moving,
             finished,
             lost,
+            abandoned,
             ..
         } = self.snapshot;
         let refused = self.snapshot.refused.len() as u64;
@@ -156,6 +157,7 @@ impl Scene {
         states
             .into_iter()
             .zip([running, waiting, moving, finished, refused, lost])
+            .chain((abandoned > 0).then_some(("abandoned", abandoned)))
     }
 
     /// How many nodes are up, drained and down.

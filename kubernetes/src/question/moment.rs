@@ -82,10 +82,7 @@ pub fn fits_empty_nodes<'p>(
             .nodes()
             .map(|node| workload.capacity(container, node))
             .collect_vec();
-        (
-            workload.scorer(&plan.instance.container, &plan.bidding, 0),
-            rooms,
-        )
+        (workload.scorer(&plan.instance.container, plan, 0), rooms)
     });
     move |number| {
         let kind = &workload.kinds[number];

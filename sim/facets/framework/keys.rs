@@ -228,6 +228,12 @@ fn read_workload(at: &Cursor) -> Option<Workload> {
             .on_key()
             .refuse("jobs of a framework always wait for hosts", None);
     }
+    if workload.has_patience() {
+        at.get("patience").unwrap_or(*at).on_key().refuse(
+            "jobs of a framework always wait for hosts, so they have no `patience`",
+            "remove `patience`",
+        );
+    }
     if let Some(warm_up) = at.get("warm_up") {
         warm_up.on_key().refuse(
             "frameworks have no warm-up: their metrics cover the whole run",

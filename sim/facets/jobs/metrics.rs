@@ -45,7 +45,14 @@ const GROUPS: &[Group] = &[
                 Neither,
                 "ran to completion",
             ),
-            metric("refused", "refused jobs", Count, Less, "never ran").blessed(),
+            metric("refused", "refused jobs", Count, Less, "were turned away, and never ran").blessed(),
+            metric(
+                "abandoned",
+                "abandoned jobs",
+                Count,
+                Less,
+                "had not started when their patience ended, if jobs have a `patience`",
+            ),
             metric(
                 "lost",
                 "lost jobs",
@@ -84,12 +91,19 @@ const GROUPS: &[Group] = &[
                 "the node at which they arrived was down, or the nodes or servers that knew them \
                  went down before they had started",
             ),
+            metric(
+                "no_answer",
+                "jobs without an answer",
+                Count,
+                Less,
+                "no answer arrived in time in any attempt, if auctions have a `deadline`",
+            ),
         ],
     },
     Group {
         prefix: "time_to_place_ms",
-        about: "milliseconds from arrival to start; refused jobs, those of the warm-up and those \
-                that are `running` at the start do not count. One that still waits counts with its \
+        about: "milliseconds from arrival to start; refused and abandoned jobs, those of the warm-up \
+                and those that are `running` at the start do not count. One that still waits counts with its \
                 wait so far, but for `expect` it waits for ever if the run is completed",
         metrics: &[
             main(
@@ -299,6 +313,15 @@ const GROUPS: &[Group] = &[
             )
             .computed(refused_share),
             main(
+                "abandoned_share",
+                "abandoned",
+                Share,
+                Less,
+                "abandoned jobs as a share of all that arrive after the warm-up, if jobs have a \
+                 `patience`",
+            )
+            .computed(abandoned_share),
+            main(
                 "messages_per_job",
                 "messages per job",
                 Number,
@@ -354,6 +377,14 @@ fn refused_share(summary: &Value) -> Option<Value> {
     let jobs = |state| summary.get("jobs")?.get(state)?.as_f64();
     Some(json!(
         jobs("refused")? / jobs("arrived").filter(|arrived| *arrived > 0.0)?
+    ))
+}
+
+fn abandoned_share(summary: &Value) -> Option<Value> {
+    let measured = summary.get("measurement").unwrap_or(summary);
+    let jobs = |state| measured.get("jobs")?.get(state)?.as_f64();
+    Some(json!(
+        jobs("abandoned")? / jobs("arrived").filter(|arrived| *arrived > 0.0)?
     ))
 }
 

@@ -63,11 +63,12 @@ pub fn summarise(run: &Run, outcome: &JobsOutcome, messages: u64) -> JobsSummary
     let workload = workload(plan);
     let container = &plan.instance.container;
     let states = || outcome.jobs.iter().map(|job| job.state);
-    let [no_room, too_large, entry_down, too_expensive] = [
+    let [no_room, too_large, entry_down, too_expensive, no_answer] = [
         JobState::NoCapacity,
         JobState::TooLarge,
         JobState::EntryDown,
         JobState::TooExpensive,
+        JobState::NoAnswer,
     ]
     .map(|reason| states().filter(|state| *state == reason).count() as u64);
     let last = outcome.time_series.last();
@@ -110,18 +111,19 @@ pub fn summarise(run: &Run, outcome: &JobsOutcome, messages: u64) -> JobsSummary
     );
     let running_at_start = running_at_start(workload, outcome);
     JobsSummary {
-        counts: counts(states()),
+        counts: counts_in(workload, states()),
         refused: RefusedCounts {
             no_room,
             too_large,
             entry_down,
             too_expensive: is_market(plan).then_some(too_expensive),
+            no_answer: run.protocol.deadline.and(Some(no_answer)),
         },
         unplaced: unplaced(workload, outcome),
         requested: shares(&|resource| last.map_or(0.0, |load| load.requested[resource] as f64)),
         allocated,
         allocated_is_final: runs_on,
-        measurement: measurement(outcome),
+        measurement: measurement(workload, outcome),
         earned: has_earnings.then(|| outcome.earned(workload, is_market(plan))),
         embedding: embedding::summarise(workload, outcome),
         running_at_start,
@@ -138,12 +140,12 @@ pub fn summarise(run: &Run, outcome: &JobsOutcome, messages: u64) -> JobsSummary
 }
 
 /// What the means and shares describe; `None` if that is the whole run.
-fn measurement(outcome: &JobsOutcome) -> Option<Measurement> {
+fn measurement(workload: &Workload, outcome: &JobsOutcome) -> Option<Measurement> {
     let period = outcome.period;
     (period != MeasurementPeriod::WHOLE_RUN).then(|| Measurement {
         from_ms: milliseconds(period.from),
         until_ms: milliseconds(period.until.min(outcome.ended_at)),
-        jobs: counts(outcome.measured_jobs().map(|job| job.state)),
+        jobs: counts_in(workload, outcome.measured_jobs().map(|job| job.state)),
         decided: (period.from > 0).then(|| decisions(outcome)),
     })
 }
@@ -214,8 +216,19 @@ pub fn counts(states: impl Iterator<Item = JobState>) -> JobCounts {
             JobState::NoCapacity
             | JobState::TooLarge
             | JobState::EntryDown
-            | JobState::TooExpensive => counts.refused += 1,
+            | JobState::TooExpensive
+            | JobState::NoAnswer => counts.refused += 1,
+            JobState::Abandoned => *counts.abandoned.get_or_insert(0) += 1,
         }
+    }
+    counts
+}
+
+/// The same for jobs of a workload. If these have a patience, it also says that none was abandoned.
+fn counts_in(workload: &Workload, states: impl Iterator<Item = JobState>) -> JobCounts {
+    let mut counts = counts(states);
+    if workload.has_patience() {
+        counts.abandoned.get_or_insert(0);
     }
     counts
 }
@@ -276,6 +289,7 @@ pub fn warnings(run: &Run, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Strin
         truncated,
         starved_by_message_loss,
         outbid,
+        unanswered(outcome),
         beyond_reach(run, outcome),
         no_preemption,
         no_heartbeats,
@@ -283,6 +297,15 @@ pub fn warnings(run: &Run, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Strin
         overtakes
     )
     .collect()
+}
+
+/// Says if the deadline is too short for any answer.
+fn unanswered(outcome: &JobsOutcome) -> Option<String> {
+    let states = || outcome.jobs.iter().map(|job| job.state);
+    (states().all_equal_value() == Ok(JobState::NoAnswer)).then(|| {
+        "No answer met the `deadline`. It must be longer than a round trip to the nearest bidders."
+            .to_owned()
+    })
 }
 
 /// Says why means are missing. A scenario is only checked with its own seed, and a run may be
@@ -501,7 +524,7 @@ pub fn write(folder: &Path, outcome: &Outcome, summary: &Summary) -> io::Result<
         embedding::write_links(folder, plan, &replay.links)?;
     }
     // These two are on one line, since nobody reads them but the page.
-    let auctions = auctions::records(plan, outcome);
+    let auctions = auctions::records(run, outcome);
     if !auctions.is_empty() {
         write_file(&folder.join(AuctionRecord::FILE_NAME), |file| {
             Ok(serde_json::to_writer(file, &auctions)?)
@@ -548,6 +571,7 @@ fn write_jobs(
     if !ids.is_empty() {
         columns.text("id", |&job| ids.get(job).map_or("", |id| id));
     }
+    columns.number("lifetime_ms", |&job| jobs[job].job.runs.map(milliseconds));
     if let Some(bills) = &bills {
         add_columns_of_jobs(&mut columns, plan.bidding.per, outcome, bills);
     }
@@ -555,6 +579,14 @@ fn write_jobs(
     columns.number("why_at_ms", |&job| {
         outcome.refusal(job)?.at.map(milliseconds)
     });
+    columns.integer("bids_received", |&job| {
+        jobs[job].bids_received.map(u64::from)
+    });
+    if workload(plan).has_patience() {
+        columns.number("patience_ms", |&job| {
+            jobs[job].job.patience.map(milliseconds)
+        });
+    }
     columns.csv_and_parquet(folder, JOBS)?.write(0..jobs.len())
 }
 

@@ -44,6 +44,7 @@ pub fn add(rows: &mut Rows, summary: &JobsSummary, role: JobRole) {
         refused.no_room,
         refused.too_large,
         refused.entry_down,
+        refused.no_answer.unwrap_or(0),
     ];
     let is_undecided = |unplaced: &Unplaced| unplaced.why == Refusal::UNDECIDED;
     let lack = if summary.unplaced.iter().any(is_undecided) {
@@ -60,6 +61,7 @@ pub fn add(rows: &mut Rows, summary: &JobsSummary, role: JobRole) {
                 lack,
                 "too large even for empty nodes",
                 "entry down",
+                "without an answer in time",
             ],
         ),
     );
@@ -144,11 +146,19 @@ fn states(JobsSummary { counts: jobs, .. }: &JobsSummary) -> String {
         jobs.waiting,
         jobs.finished,
         jobs.refused,
+        jobs.abandoned.unwrap_or(0),
         jobs.lost,
     ];
     let states = counts(
         numbers,
-        ["running", "waiting", "finished", "refused", "lost"],
+        [
+            "running",
+            "waiting",
+            "finished",
+            "refused",
+            "abandoned",
+            "lost",
+        ],
     )
     .join(", ");
     if states.is_empty() {

@@ -81,6 +81,7 @@ impl Kind for JobsKind {
         entry.description.supports(plan)?;
         support::market_can_run(plan, workload, entry.description.payments())?;
         check_end_of_rent(plan, workload)?;
+        support::patience_is_heeded(plan, workload, entry.description.heeds_patience())?;
         if scheduling == Scheduling::Oracle {
             return Ok(());
         }

@@ -28,6 +28,7 @@ impl Glutton {
             runs: None,
             estimate: None,
             worth: None,
+            patience: None,
             entry: self.entry(),
             kind: 0,
         };

@@ -14,6 +14,7 @@
 
 mod faults;
 mod generate;
+mod idle_limits;
 mod independence;
 mod irrelevant_bidder;
 mod no_gain_from_a_fault;

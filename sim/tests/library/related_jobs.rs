@@ -55,10 +55,7 @@ fn container(nodes: usize, zones: usize, cores: usize) -> Container {
 fn plan(container: Container, kinds: Vec<Kind>, strategy: &str) -> Plan {
     let listed = |kind| Listed {
         kind,
-        arrives: 0,
-        runs: None,
-        estimate: None,
-        worth: None,
+        ..Listed::default()
     };
     let workload = Workload {
         resources: vec![Resource {

@@ -57,6 +57,7 @@ fn scenarios() -> Vec<(PathBuf, Value)> {
     let own = [
         "jobs",
         "jobs-of-a-table",
+        "timed-jobs",
         "market",
         "parts-apart",
         "frameworks",

@@ -89,7 +89,7 @@ fn map(plan: &Plan, table: &Learned) -> Option<HeatMaps> {
         rule: Rule::Learned(Arc::new(table.clone())),
         ..Workload::clone(workload)
     });
-    let scorer = workload.scorer(&plan.instance.container, &plan.bidding, 0);
+    let scorer = workload.scorer(&plan.instance.container, plan, 0);
     let all = FreeCapacity::of(&workload.resources, container.attributes_of(node));
     let levels = |resource: usize| {
         let most = amount(resource, node);

@@ -11,7 +11,7 @@ use std::any::Any;
 use std::fmt;
 use std::sync::Arc;
 
-use crate::job::JobRef;
+use crate::job::{Distance, Distances, JobRef};
 use crate::route::Place;
 use crate::time::Nanos;
 use crate::{Attributes, ContainerId, Demand, Expression, RequestNode, Resource, Value};
@@ -72,6 +72,19 @@ pub struct Lot {
     /// One bid stands for all tasks of a job that differ only in their names. In an outcome, this is how
     /// many of them the payment is for; otherwise 1.
     pub count: u32,
+    /// In an outcome, what the winner of this lot pays for it; `None` if nobody has won it, and
+    /// before the outcome.
+    pub price: Option<f64>,
+    /// The bidding node, and the table that has its distance. Most bidders never look that up.
+    distances: Option<(ContainerId, Arc<Distances>)>,
+}
+
+impl Lot {
+    /// How far the bidding node is from the entry of the job; `None` if there is no job, or no path.
+    pub fn distance(&self) -> Option<Distance> {
+        let (node, distances) = self.distances.as_ref()?;
+        distances.between(self.job?.entry, *node)
+    }
 }
 
 /// What is the same about a lot for all nodes.

@@ -76,6 +76,8 @@ pub enum EventKind {
         bytes: u32,
         /// Its role in the protocol.
         kind: MessageKind,
+        /// The number of its transmission, in a mission. All receivers of a broadcast share it.
+        transmission: Option<u32>,
     },
     /// The node processed a message.
     Delivered {
@@ -87,6 +89,8 @@ pub enum EventKind {
         hops: u32,
         /// Its kind and subject.
         topic: Topic,
+        /// The number of its transmission, in a mission. All receivers of a broadcast share it.
+        transmission: Option<u32>,
     },
     /// A message from the node was duplicated in transit.
     Duplicated {
@@ -96,9 +100,11 @@ pub enum EventKind {
         bytes: u32,
         /// Its role in the protocol.
         kind: MessageKind,
+        /// The number of its transmission, in a mission. All receivers of a broadcast share it.
+        transmission: Option<u32>,
     },
     /// A message from the node, or a copy of it, was lost in transit or arrived at a stopped node.
-    /// The time is that at which it would have been delivered.
+    /// The time is that at which it would have been delivered, or at which its frame was destroyed.
     Lost {
         /// The receiver.
         to: ContainerId,
@@ -106,6 +112,10 @@ pub enum EventKind {
         bytes: u32,
         /// Its role in the protocol.
         kind: MessageKind,
+        /// The number of its transmission, in a mission. All receivers of a broadcast share it.
+        transmission: Option<u32>,
+        /// Whether another frame on a shared channel destroyed it.
+        is_collision: bool,
     },
     /// A job that arrived or ran at the node changed its state.
     Job {
@@ -171,6 +181,8 @@ named! {
         Finished = "job_finished",
         /// It was refused; `jobs.csv` says why.
         Refused = "job_refused",
+        /// Its patience ended before it had started.
+        Abandoned = "job_abandoned",
     }
 }
 
@@ -296,6 +308,17 @@ impl EventKind {
                 Some(*kind)
             }
             Self::Delivered { topic, .. } => Some(topic.kind),
+            _ => None,
+        }
+    }
+
+    /// The number of the transmission of a message in a mission; `None` for other events.
+    pub fn transmission(&self) -> Option<u32> {
+        match self {
+            Self::Sent { transmission, .. }
+            | Self::Delivered { transmission, .. }
+            | Self::Duplicated { transmission, .. }
+            | Self::Lost { transmission, .. } => *transmission,
             _ => None,
         }
     }

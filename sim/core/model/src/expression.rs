@@ -25,7 +25,8 @@ use crate::{AttributesRef, Value};
 /// with other characters is written in braces, such as `{free space}`.
 /// Operators are + − * / % and comparisons, which give 1 or 0. Functions are `abs`, `ceil`, `exp`,
 /// `floor`, `ln`, `log2`, `log10`, `round`, `sqrt`, `pow(x, y)`, `min` and `max` of two or more,
-/// `if(condition, x, y)`, and the Euclidean `distance(x1, y1, x2, y2)`.
+/// `if(condition, x, y)`, and the Euclidean `distance(x1, y1, x2, y2)`. Only
+/// [`parse_with_draws`](Self::parse_with_draws) accepts `uniform(low, high)`.
 ///
 /// If an attribute is missing or not a number, so is the result, and the node does not bid.
 /// `or(x, y)` (or `coalesce`) gives a default. If a result is not finite, for example after a
@@ -58,7 +59,7 @@ impl Serialize for Expression {
 
 impl<'de> Deserialize<'de> for Expression {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        Self::parse(&String::deserialize(deserializer)?).map_err(de::Error::custom)
+        Self::parse_with_draws(&String::deserialize(deserializer)?).map_err(de::Error::custom)
     }
 }
 
@@ -91,6 +92,8 @@ enum Instruction {
     Base,
     /// By its position among the attributes of the expression.
     Attribute(usize),
+    /// A random number in [0, 1), by its position among the draws of the expression.
+    Draw(usize),
     /// The result for so many operands, which are taken from the stack.
     Apply(Operation, usize),
 }
@@ -112,7 +115,26 @@ impl Expression {
     /// When the text is not an expression, calls an unknown function, is longer than 4,096 bytes,
     /// or has more than 64 nested parentheses.
     pub fn parse(source: &str) -> Result<Self, ExpressionError> {
-        syntax::parse(source)
+        syntax::parse(source, false)
+    }
+
+    /// The same for an expression that may also call `uniform(low, high)`.
+    ///
+    /// # Errors
+    /// As [`parse`](Self::parse).
+    pub fn parse_with_draws(source: &str) -> Result<Self, ExpressionError> {
+        syntax::parse(source, true)
+    }
+
+    /// How often it calls `uniform`.
+    pub fn draws(&self) -> usize {
+        let is_draw = |instruction: &&Instruction| matches!(instruction, Instruction::Draw(_));
+        self.instructions.iter().filter(is_draw).count()
+    }
+
+    /// Whether this name occurs in it.
+    pub fn reads(&self, name: &str) -> bool {
+        self.attributes.iter().any(|own| own == name)
     }
 
     /// The text of the expression.
@@ -141,8 +163,18 @@ impl Expression {
     }
 
     /// The value of the formula, where `value` says what each name stands for. `None` as in
-    /// [`evaluate`](Self::evaluate).
+    /// [`evaluate`](Self::evaluate). Each `uniform` gives its mean.
     pub fn evaluate_with(&self, base: f64, value: impl Fn(&str) -> Option<f64>) -> Option<f64> {
+        self.evaluate_with_draws(base, value, |_| 0.5)
+    }
+
+    /// The same, where `draw` has a random number in [0, 1) for the position of each `uniform`.
+    pub fn evaluate_with_draws(
+        &self,
+        base: f64,
+        value: impl Fn(&str) -> Option<f64>,
+        draw: impl Fn(usize) -> f64,
+    ) -> Option<f64> {
         // The values of the attributes stay at the bottom.
         let mut stack: SmallVec<Option<f64>, 16> =
             self.attributes.iter().map(|name| value(name)).collect();
@@ -151,6 +183,7 @@ impl Expression {
                 Instruction::Number(number) => (Some(number), stack.len()),
                 Instruction::Base => (Some(base), stack.len()),
                 Instruction::Attribute(position) => (stack[position], stack.len()),
+                Instruction::Draw(position) => (Some(draw(position)), stack.len()),
                 Instruction::Apply(operation, count) => (
                     operation.apply(&stack[stack.len() - count..]),
                     stack.len() - count,

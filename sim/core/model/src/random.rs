@@ -93,6 +93,12 @@ pub enum Purpose {
     RequestGraphs,
     /// The random choices of bidders.
     Bidders,
+    /// The back-off of a radio on a shared channel.
+    BackOff,
+    /// The delay of a transmission on a shared channel.
+    Jitter,
+    /// What `uniform` gives in the credits of a node for a job.
+    PrivateValues,
 }
 
 /// A hash of a seed, a purpose and two coordinates, uniform over 64 bits.

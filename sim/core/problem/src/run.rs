@@ -144,6 +144,8 @@ pub struct Characteristics {
     pub servers: Vec<ContainerId>,
     /// How far jobs are announced, if nodes auction them.
     pub reach: Option<Reach>,
+    /// For how long an auction of a job stays open at most, if it has a deadline.
+    pub deadline: Option<Nanos>,
     /// Whether it promises that jobs outlast faults as `docs/explanation/guarantees.md` says of
     /// auctions: no job is stranded, or lost while a neighbour of its node stays up.
     pub promises_recovery: bool,

@@ -37,6 +37,7 @@
 //! ```
 
 mod capacity;
+mod distances;
 mod generate;
 pub mod outcome;
 mod period;
@@ -49,14 +50,15 @@ use std::sync::Arc;
 use huddle_model::job::Mix;
 
 use crate::model::{Composition, Container, ContainerId, Credits, find_places};
-use crate::plan::{Bidding, Distribution, Nanos};
+use crate::plan::{Bidding, Distribution, Nanos, Plan};
 
 pub use crate::model::{Demand, Free, FreeCapacity, HeldUnits, Resource, WHOLE, no_demand};
 pub use capacity::TotalCapacity;
 pub use huddle_model::job::{
-    Affinities, BidCache, Bidder, Deal, FREE, JOB_WORTH, JobRef, Kind, Learned, Loss, NoDeal,
-    Offer, Offers, Place, PricedOut, Relation, Row, Rule, Scorer, Scoring, Shape, Share, WhenFull,
-    Worth, affinity, preemption, relation,
+    Affinities, BidCache, Bidder, Deal, Distance, FREE, JOB_FACTS, JOB_HOPS, JOB_LATENCY,
+    JOB_LIFETIME, JOB_WORTH, JobRef, Kind, Learned, Loss, NoDeal, Offer, Offers, Place, PricedOut,
+    Relation, Row, Rule, Scorer, Scoring, Shape, Share, WhenFull, Worth, affinity, preemption,
+    relation,
 };
 pub use period::MeasurementPeriod;
 pub use running::initial_placements;
@@ -74,7 +76,7 @@ pub enum Source {
 }
 
 /// A job of a list.
-#[derive(Clone, Copy, PartialEq, Debug)]
+#[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub struct Listed {
     /// The position of its kind.
     pub kind: u32,
@@ -86,6 +88,10 @@ pub struct Listed {
     pub estimate: Option<Nanos>,
     /// What it is worth, if its kind leaves that to the list.
     pub worth: Option<Credits>,
+    /// Where it arrives, if the list says so.
+    pub entry: Option<ContainerId>,
+    /// How long it waits for its first start, if the list says so.
+    pub patience: Option<Nanos>,
 }
 
 /// When arrivals stop: at the first of these limits that is reached.
@@ -121,6 +127,8 @@ pub struct Workload {
     pub arrivals: Option<Distribution>,
     /// How long jobs run, if nothing else says so; `None` for ever.
     pub lifetime: Option<Distribution>,
+    /// How long jobs wait for their first start, if nothing else says so; `None` for ever.
+    pub patience: Option<Distribution>,
     /// When arrivals stop.
     pub until: Until,
     /// When the [`MeasurementPeriod`] begins.
@@ -163,6 +171,8 @@ pub struct Job {
     pub estimate: Option<Nanos>,
     /// What it is worth to its owner, if that is stated.
     pub worth: Option<Credits>,
+    /// The longest wait for its first start; `None` if it waits for ever.
+    pub patience: Option<Nanos>,
     /// The node at which it arrives.
     pub entry: ContainerId,
     /// An index into [`Workload::kinds`].
@@ -178,7 +188,14 @@ impl Job {
         JobRef {
             id: number as u32,
             worth: self.worth,
+            entry: self.entry,
+            lifetime: self.runs,
         }
+    }
+
+    /// The last moment for its first start, if it has a patience.
+    pub fn start_by(&self) -> Option<Nanos> {
+        Some(self.arrives.saturating_add(self.patience?))
     }
 }
 
@@ -199,13 +216,13 @@ impl Workload {
         self.with_counts().kinds.iter().map(resolve).collect()
     }
 
-    /// The settings by which the nodes of a container bid in a run with this seed. `kinds` are the
-    /// [resolved](Self::resolved_kinds) ones.
+    /// The settings by which the nodes of a container bid in a run of a plan with this seed. Events
+    /// may have changed the container. `kinds` are the [resolved](Self::resolved_kinds) ones.
     pub fn scoring(
         self: &Arc<Self>,
         kinds: &[Arc<Kind>],
         container: &Container,
-        bidding: &Bidding,
+        plan: &Plan,
         seed: u64,
     ) -> Arc<Scoring> {
         let mix = Mix {
@@ -216,11 +233,44 @@ impl Workload {
             when_full: self.when_full,
         };
         let nodes = container.nodes().map(|node| container.attributes_of(node));
-        Arc::new(Scoring::new(&mix, nodes, seed).with_bidding(bidding))
+        let scoring = Scoring::new(&mix, nodes, seed).with_bidding(&plan.bidding);
+        Arc::new(scoring.with_distances(|| distances::of(plan)))
+    }
+
+    /// Whether nodes are told how long jobs run, since a formula reads that, or bidders may.
+    pub fn tells_lifetimes(&self, bidding: &Bidding) -> bool {
+        let mut formulas = self.rule.formula().into_iter().chain(bidding.formula());
+        bidding.bidders().is_some() || formulas.any(|formula| formula.reads(JOB_LIFETIME))
+    }
+
+    /// The jobs of its list, if it has one.
+    pub fn listed(&self) -> &[Listed] {
+        match &self.source {
+            Source::Kinds => &[],
+            Source::Listed(jobs) | Source::Shuffled(jobs) => jobs,
+        }
+    }
+
+    /// A kind of which some jobs never end, if there is one.
+    pub fn endless_kind(&self) -> Option<&Kind> {
+        let lacks_lifetime = |kind: &&Kind| kind.lifetime.or(self.lifetime).is_none();
+        if matches!(self.source, Source::Kinds) {
+            return self.kinds.iter().find(lacks_lifetime);
+        }
+        let unstated = self.listed().iter().filter(|job| job.runs.is_none());
+        let mut kinds = unstated.map(|job| &self.kinds[job.kind as usize]);
+        kinds.find(lacks_lifetime)
+    }
+
+    /// Whether some jobs are abandoned if they wait too long.
+    pub fn has_patience(&self) -> bool {
+        self.patience.is_some()
+            || self.kinds.iter().any(|kind| kind.patience.is_some())
+            || self.listed().iter().any(|job| job.patience.is_some())
     }
 
     /// The bids of all nodes of a container in a run with this seed.
-    pub fn scorer(self: &Arc<Self>, container: &Container, bidding: &Bidding, seed: u64) -> Scorer {
+    pub fn scorer(self: &Arc<Self>, container: &Container, plan: &Plan, seed: u64) -> Scorer {
         let workload = self.with_counts();
         let kinds = workload.resolved_kinds(container);
         let nodes: Vec<_> = container
@@ -228,7 +278,7 @@ impl Workload {
             .map(|node| container.shared_attributes(node))
             .collect();
         Scorer::new(
-            &workload.scoring(&kinds, container, bidding, seed),
+            &workload.scoring(&kinds, container, plan, seed),
             &kinds,
             &nodes,
         )

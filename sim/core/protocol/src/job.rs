@@ -12,7 +12,7 @@
 //! `LinksReleased`, and whoever reports `Started` reports `Routed` just before. In a market, it
 //! also reports `Deal`.
 //!
-//! No node has the list of jobs, or knows how long one will really take.
+//! No node has the list of jobs. None knows how long one will really take, unless bids read that.
 
 use std::hash::{BuildHasher, Hash, Hasher};
 use std::sync::Arc;
@@ -44,6 +44,10 @@ pub struct JobSpec {
     pub estimate: Option<Nanos>,
     /// The most that its owner pays, if that is stated.
     pub worth: Option<Credits>,
+    /// How long it really runs, if bids can read that.
+    pub lifetime: Option<Nanos>,
+    /// The last moment for its first start, if it has a patience.
+    pub start_by: Option<Nanos>,
     /// The node at which it is submitted.
     pub entry: ContainerId,
     /// The node that coordinates the jobs on which it depends, unless another one has taken over.
@@ -62,7 +66,25 @@ impl JobSpec {
         JobRef {
             id: self.id,
             worth: self.worth,
+            entry: self.entry,
+            lifetime: self.lifetime,
         }
+    }
+
+    /// Whether its patience has ended, so that no node may start it.
+    pub fn is_abandoned(&self, now: Nanos) -> bool {
+        self.start_by.is_some_and(|last| last < now)
+    }
+
+    /// The job as it is once it has started: it can start again at any time.
+    pub fn after_start(self: &Arc<Self>) -> Arc<Self> {
+        if self.start_by.is_none() {
+            return Arc::clone(self);
+        }
+        Arc::new(Self {
+            start_by: None,
+            ..Self::clone(self)
+        })
     }
 }
 
@@ -114,6 +136,20 @@ pub enum JobEvent {
     /// It is about to be refused, since the nodes that bid in its last attempt have no capacity any
     /// more.
     Outbid,
+    /// It is about to be refused, since no answer has arrived in time.
+    Unanswered,
+    /// This node drops it, since its patience has ended and it is not known to have started.
+    Abandoned,
+    /// This node answers in the auction with this number, which has a deadline. It has a bid, or has
+    /// heard of the auction too late.
+    Answering(u64),
+    /// This node decides the auction with this number.
+    Closed {
+        /// Tells the auctions of the job apart.
+        auction: u64,
+        /// The nodes whose bids have reached it, directly or merged, in ascending order.
+        bidders: Vec<ContainerId>,
+    },
     /// It has no place yet, and this node is its holder.
     Pending,
     /// This node is not its holder any more.
@@ -146,6 +182,7 @@ impl JobEvent {
             Self::Interrupted => Some(JobChange::Interrupted),
             Self::Finished => Some(JobChange::Finished),
             Self::Refused => Some(JobChange::Refused),
+            Self::Abandoned => Some(JobChange::Abandoned),
             _ => None,
         }
     }

@@ -1,5 +1,6 @@
 //! Follows the jobs of a run: what became of each, and the load of all nodes over time.
 
+mod bids;
 mod links;
 
 use std::collections::{BTreeSet, VecDeque};
@@ -18,6 +19,7 @@ use huddle_problem::workload::{
 use huddle_protocol::{JobEvent, Tasks};
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use self::bids::BidTracker;
 use self::links::LinkTracker;
 use crate::follow::{JobsSnapshot, Move};
 use crate::time_series::{State, TimeSeries};
@@ -35,6 +37,11 @@ pub struct JobTracker {
     /// What each node has free, by what nodes report; with faults, what it has when nothing runs.
     free_capacities: Vec<FreeCapacity>,
     links: LinkTracker,
+    bids: BidTracker,
+    /// The jobs that are about to be refused for lack of an answer.
+    unanswered: FxHashSet<usize>,
+    /// The jobs that wait for their first start and have a patience, by when that ends.
+    impatient: BTreeSet<(Nanos, usize)>,
     /// The deals that nodes have reported for the jobs that they are about to start.
     deals: FxHashMap<(usize, ContainerId), Arc<Deal>>,
     awards: ReservationCounts,
@@ -88,6 +95,9 @@ impl JobTracker {
             load,
             free_capacities: full_capacities(workload, container),
             links: LinkTracker::default(),
+            bids: BidTracker::default(),
+            unanswered: FxHashSet::default(),
+            impatient: BTreeSet::new(),
             deals: FxHashMap::default(),
             awards: ReservationCounts::default(),
             reserved_tasks: 0,
@@ -170,6 +180,14 @@ impl JobTracker {
             JobEvent::NoDeal(why) => return self.failed(job, why),
             JobEvent::Denied => return self.awards.refused += 1,
             JobEvent::Outbid => return self.awards.outbid += 1,
+            JobEvent::Unanswered => {
+                self.unanswered.insert(job);
+                return;
+            }
+            JobEvent::Answering(auction) => return self.bids.answering(job as u32, auction, node),
+            JobEvent::Closed { auction, bidders } => return self.closed(job, auction, &bidders),
+            // Its owner has left by itself, whenever nodes notice that.
+            JobEvent::Abandoned => return,
             JobEvent::Preempted => return self.preempted(job, node),
             // Nodes tell by themselves which reservations are gone.
             JobEvent::Interrupted => return,
@@ -221,6 +239,8 @@ impl JobTracker {
                     job,
                     if has_run {
                         JobState::Lost
+                    } else if self.unanswered.contains(&job) {
+                        JobState::NoAnswer
                     } else if self.jobs[job].is_priced_out() {
                         JobState::TooExpensive
                     } else {
@@ -231,6 +251,16 @@ impl JobTracker {
             _ => return,
         }
         self.sample();
+    }
+
+    /// A node decides an auction on the bids of these nodes. Beyond a partition, the job may run
+    /// all the same.
+    fn closed(&mut self, job: usize, auction: u64, bidders: &[ContainerId]) {
+        let record = &mut self.jobs[job];
+        if record.state == JobState::Waiting {
+            record.bids_received = Some(bidders.len() as u32);
+            self.bids.closed(job as u32, auction, bidders);
+        }
     }
 
     fn is_due(&self, job: usize) -> bool {
@@ -325,7 +355,33 @@ impl JobTracker {
         } else {
             JobState::EntryDown
         };
+        self.stop_waiting(job);
+    }
+
+    /// A job waits no longer, so its patience has no effect any more.
+    fn stop_waiting(&mut self, job: usize) {
         self.load.waiting -= 1;
+        if let Some(last) = self.jobs[job].job.start_by() {
+            self.impatient.remove(&(last, job));
+        }
+    }
+
+    /// When the patience of a waiting job ends next, and that job.
+    pub fn next_abandonment(&self) -> Option<(Nanos, usize)> {
+        self.impatient.first().copied()
+    }
+
+    /// When the patience of the last waiting job ends, if any has one.
+    pub fn last_abandonment(&self) -> Option<Nanos> {
+        self.impatient.last().map(|(at, _)| *at)
+    }
+
+    /// The patience of a waiting job ends.
+    pub fn abandon(&mut self, job: usize) {
+        let record = &mut self.jobs[job];
+        record.state = JobState::Abandoned;
+        record.ended = record.job.start_by();
+        self.stop_waiting(job);
     }
 
     /// An earlier copy of a job has lost its reservation. If it ran to its end, the job is
@@ -378,7 +434,7 @@ impl JobTracker {
         self.jobs[job as usize].started = Some(started);
     }
 
-    /// Lets jobs arrive and amounts change until `now`.
+    /// Lets jobs arrive, patience end and amounts change until `now`.
     pub fn follow(&mut self, now: Nanos) {
         loop {
             let next = self.load.arrived as usize;
@@ -387,9 +443,12 @@ impl JobTracker {
                 .faults
                 .as_ref()
                 .and_then(|faults| Some(faults.changes.front()?.0));
+            // A job may still start in the last moment of its patience.
+            let abandonment = self.next_abandonment().filter(|(at, _)| *at < now);
             let Some(at) = arrival
                 .into_iter()
                 .chain(change)
+                .chain(abandonment.map(|(at, _)| at))
                 .min()
                 .filter(|at| *at <= now)
             else {
@@ -398,6 +457,8 @@ impl JobTracker {
             self.pass_time(at);
             if change == Some(at) {
                 self.change();
+            } else if let Some((_, job)) = abandonment.filter(|(last, _)| *last == at) {
+                self.abandon(job);
             } else {
                 self.arrived(next);
             }
@@ -565,6 +626,9 @@ impl JobTracker {
 
     pub fn arrived(&mut self, job: usize) {
         let kind = &self.workload.kinds[self.jobs[job].job.kind as usize];
+        if let Some(last) = self.jobs[job].job.start_by() {
+            self.impatient.insert((last, job));
+        }
         self.load.arrived += 1;
         self.load.waiting += 1;
         for (resource, requested) in self.load.requested.iter_mut().enumerate() {
@@ -623,7 +687,7 @@ impl JobTracker {
         record.places = places;
         record.paths = paths;
         record.deal = deal;
-        self.load.waiting -= 1;
+        self.stop_waiting(job);
         self.load.running += 1;
         for resource in 0..self.load.allocated.len() {
             self.load.allocated[resource] += self.held_under_limits(&self.jobs[job], resource);
@@ -703,7 +767,7 @@ impl JobTracker {
         }
         self.jobs[job].state = state;
         self.jobs[job].ended = state.is_refused().then_some(now);
-        self.load.waiting -= 1;
+        self.stop_waiting(job);
     }
 
     /// Whether all jobs have arrived, and none of them runs or waits.
@@ -758,6 +822,7 @@ impl JobTracker {
                 JobState::Waiting => seen.waiting += 1,
                 JobState::Finished => seen.finished += 1,
                 JobState::Lost => seen.lost += 1,
+                JobState::Abandoned => seen.abandoned += 1,
                 _ => {
                     seen.refused.push(record.job.arrives);
                     seen.refusals
@@ -887,6 +952,7 @@ impl JobTracker {
             mean_allocated: mean_allocated.collect(),
             ended_at,
             awards: self.awards,
+            late_bidders: self.bids.late_bidders(),
             ..JobsOutcome::default()
         }
     }
@@ -924,6 +990,7 @@ fn waiting(job: &Job) -> JobRecord {
         places: Vec::new(),
         paths: Paths::new(),
         deal: None,
+        bids_received: None,
     }
 }
 

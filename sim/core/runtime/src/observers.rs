@@ -43,6 +43,11 @@ impl Observers {
         self.jobs.as_ref().is_some_and(JobLog::has_waiting_jobs)
     }
 
+    /// When the patience of the last waiting job ends, if any has one.
+    pub fn last_abandonment(&self) -> Option<Nanos> {
+        self.jobs.as_ref()?.last_abandonment()
+    }
+
     /// The outcome of the run.
     ///
     /// # Errors

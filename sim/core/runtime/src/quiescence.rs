@@ -81,6 +81,8 @@ pub struct Standing {
     pub traffic: Traffic,
     /// Whether any job has no place, whether or not a node knows of it.
     pub has_waiting_jobs: bool,
+    /// When the patience of the last of these jobs ends, if any has one.
+    pub last_abandonment: Option<Nanos>,
 }
 
 impl Standing {

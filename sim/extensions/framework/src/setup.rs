@@ -135,6 +135,7 @@ impl Frameworks {
             runs: None,
             estimate: None,
             worth: None,
+            patience: None,
             entry,
             kind: framework as u32,
         }

@@ -215,22 +215,37 @@ export function paintAuction() {
 /** The most messages that are recorded of an auction. */
 const MAX_MESSAGES = 2000;
 
+/** The most late nodes that are named. */
+const MAX_LATE = 12;
+
+/** Who has met the deadline of an auction, and who has not. */
+function deadlineText({ deadline_ms: deadline, bids_received: bids, late }) {
+  const named = late.slice(0, MAX_LATE).map(singleLine).join(", ");
+  const more =
+    late.length > MAX_LATE
+      ? ` and ${formatNumber(late.length - MAX_LATE)} more`
+      : "";
+  const missed = late.length > 0 ? ` (late or lost: ${named}${more})` : "";
+  return `${counted(bids, "bid")} met the deadline of ${formatDuration(deadline * 1e3)}${missed}`;
+}
+
 /** What has happened so far, in a sentence. */
-function auctionText(
-  { nodes, asked, answered, started, winners, messages, end },
-  time,
-) {
+function auctionText(record, time) {
+  const { nodes, asked, answered, started, winners, messages, end } = record;
   const count = (times) =>
     times.filter((at, node) => node > 0 && at <= time).length;
   const isCut = messages.length >= MAX_MESSAGES && time >= messages.at(-1).sent;
-  const spread = isCut
+  let spread = isCut
     ? `only the first ${formatNumber(MAX_MESSAGES)} messages are shown`
     : `${counted(count(asked), "node")} asked, ${formatNumber(count(answered))} answered`;
+  if (record.deadline && time >= (started ?? end)) {
+    spread += `; ${deadlineText(record.deadline)}`;
+  }
   if (started !== null && started <= time) {
     return `${spread}; the job runs on ${winners.map((node) => nodes[node]).join(", ")}`;
   }
   if (started === null && time >= end) {
-    return `${spread}; the job was refused`;
+    return `${spread}; the job was ${record.is_abandoned ? "abandoned" : "refused"}`;
   }
   return messages.some(({ step, sent }) => step === "award" && sent <= time)
     ? `${spread}; the best bidders reserve capacity`

@@ -212,8 +212,8 @@ const seriesAt = (time) =>
   approximateAt(time) ? TIME_SERIES.means : TIME_SERIES;
 
 /**
- * How many jobs have arrived, run, wait, were refused and are lost. Large and
- * live runs only know that of the last sample, or its means.
+ * How many jobs have arrived, run, wait, were refused or abandoned, and are
+ * lost. Large and live runs only know that of the last sample, or its means.
  */
 function countsAt(time) {
   if (JOBS.length === 0) {
@@ -237,6 +237,7 @@ function countsAt(time) {
     running: 0,
     waiting: 0,
     refused: countUpTo(REFUSED_AT, time),
+    abandoned: 0,
     lost: 0,
   };
   for (let job = 0; job < counts.arrived; job++) {
@@ -251,6 +252,8 @@ function countsAt(time) {
       counts.waiting++;
     } else if (state === "lost") {
       counts.lost++;
+    } else if (state === "abandoned") {
+      counts.abandoned++;
     }
   }
   return counts;

@@ -2,20 +2,36 @@
 
 use huddle_problem::model::ContainerId;
 use huddle_problem::model::order::OrderItems;
-use huddle_problem::plan::Plan;
-use huddle_problem::workload::outcome::{Auction, AuctionMessage, JobsOutcome};
-use huddle_record::jobs::{AuctionMessageRecord, AuctionRecord};
+use huddle_problem::run::Run;
+use huddle_problem::workload::outcome::{Auction, AuctionMessage, JobState, JobsOutcome};
+use huddle_record::jobs::{AuctionMessageRecord, AuctionRecord, DeadlineRecord};
 use indexmap::IndexSet;
 use itertools::Itertools;
 
 use super::workload;
 use crate::milliseconds;
 
+/// Who has met the deadline of the last auction of a job; `None` if there was no such auction.
+pub fn deadline(run: &Run, outcome: &JobsOutcome, job: usize) -> Option<DeadlineRecord> {
+    let late = outcome
+        .late_bidders
+        .get(&(job as u32))
+        .into_iter()
+        .flatten();
+    let name = |node: &ContainerId| run.plan.instance.container.name(*node).to_owned();
+    Some(DeadlineRecord {
+        deadline_ms: milliseconds(run.protocol.deadline?),
+        bids_received: outcome.jobs[job].bids_received?,
+        late: late.map(name).collect(),
+    })
+}
+
 /// The auctions that were traced, for the page of the run.
 ///
 /// # Panics
 /// When the plan has no workload.
-pub fn records(plan: &Plan, outcome: &JobsOutcome) -> Vec<AuctionRecord> {
+pub fn records(run: &Run, outcome: &JobsOutcome) -> Vec<AuctionRecord> {
+    let plan = &run.plan;
     let record = |auction: &Auction| {
         let job = outcome.jobs.get(auction.job as usize)?.job;
         let first = outcome
@@ -44,7 +60,10 @@ pub fn records(plan: &Plan, outcome: &JobsOutcome) -> Vec<AuctionRecord> {
             .ordered()
             .dedup()
             .collect();
+        let was_interrupted = outcome.interrupted.iter().any(|it| it.job == auction.job);
         Some(AuctionRecord {
+            deadline: deadline(run, outcome, auction.job as usize).filter(|_| !was_interrupted),
+            is_abandoned: outcome.jobs[auction.job as usize].state == JobState::Abandoned,
             job: auction.job,
             kind: workload(plan).kinds[job.kind as usize].name.to_string(),
             arrives_ms: milliseconds(job.arrives),

@@ -5,6 +5,7 @@
 //! |---|---|---|
 //! | `not_oversubscribed` | always | the tasks on a node never need more than its capacity, unit by unit |
 //! | `one_state` | always | every job ends in one state, and its times and nodes fit that state |
+//! | `starts_within_patience` | if jobs have a patience | no job starts for the first time after its patience has ended |
 //! | `nothing_leaks` | always | at the end, exactly what running jobs hold is allocated; beyond a partition that never heals, a job may have another copy |
 //! | `placed_whole` | if nodes report reservations | when a job starts, each of its tasks has a reservation |
 //! | `never_twice` | if nodes report reservations, or nothing fails | once the cluster has settled after a fault, no task is reserved on two nodes, and a task of an at-most-once job never is; reservations of failed attempts do not count. If nothing fails, no job starts after it has finished; under `contract_net`, an at-most-once job only does if its end was not confirmed or is forgotten |
@@ -75,6 +76,10 @@ pub fn invariants(
     invariant::summarise([
         ("not_oversubscribed", checker.not_oversubscribed()),
         ("one_state", one_state(&outcome.jobs)),
+        (
+            "starts_within_patience",
+            starts_within_patience(workload, outcome),
+        ),
         (
             "nothing_leaks",
             if_promised(checker.nothing_leaks(is_at_rest)),
@@ -148,6 +153,25 @@ impl Checker<'_> {
 
 /// Within this time after a job was preempted, the preempting job starts.
 const PATIENCE: Nanos = SECOND;
+
+fn starts_within_patience(workload: &Workload, outcome: &JobsOutcome) -> Status {
+    if !workload.has_patience() {
+        return Status::NotApplicable;
+    }
+    let starts = super::first_starts(outcome).into_iter();
+    for (number, (started, record)) in starts.zip(&outcome.jobs).enumerate() {
+        if let (Some(started), Some(last)) = (started, record.job.start_by())
+            && started > last
+        {
+            return Status::Violated(format!(
+                "job {number} starts at {} ms, although its patience has ended at {} ms",
+                ms(started),
+                ms(last)
+            ));
+        }
+    }
+    Status::Holds
+}
 
 fn one_state(jobs: &[JobRecord]) -> Status {
     for (

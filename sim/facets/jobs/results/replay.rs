@@ -404,6 +404,7 @@ pub(super) fn replay(run: &Run, outcome: &JobsOutcome) -> Replay {
         .enumerate()
         .filter_map(|(number, record)| {
             let at = refused_at(record)
+                .or(record.ended.filter(|_| record.state == JobState::Abandoned))
                 .or_else(|| *settled.get(&number)?)
                 .filter(|at| *at > record.job.arrives)?;
             Some((number, micros(at)))

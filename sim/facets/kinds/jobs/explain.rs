@@ -11,10 +11,12 @@ use huddle_problem::plan::{Nanos, Plan, SECOND};
 use huddle_problem::workload::outcome::JobRecord;
 use huddle_problem::workload::refusal::Refusal;
 use huddle_problem::workload::{Rule, Scorer, WhenFull};
+use huddle_record::jobs::DeadlineRecord;
 use huddle_refusals::{Moment, refusal_of};
 use itertools::Itertools;
 use serde_json::{Value, json};
 
+use crate::jobs::results::auctions::deadline;
 use crate::kinds::explain::{Answers, Question, Unexplained, ensure, json_line};
 use crate::market::jobs::explain::Terms;
 use huddle_screen::console::printable;
@@ -26,6 +28,9 @@ const MAX_LOSSES: usize = 3;
 
 /// The most jobs of a kind that are explained.
 pub const MAX_JOBS_OF_KIND: usize = 10;
+
+/// The most late nodes that are named on the screen.
+const MAX_LATE: usize = 12;
 
 /// The most tasks of one job on the screen.
 const MAX_TASKS: usize = 20;
@@ -97,8 +102,8 @@ pub fn explain(
     let mut scorers = HashMap::new();
     for job in wanted {
         let moment = Moment::before(job, outcome.jobs(), &outcome.run, workload);
-        let bidding = &outcome.run.plan.bidding;
-        let scorer = || workload.scorer(&moment.problem.container, bidding, plan.run.seed);
+        let container = &moment.problem.container;
+        let scorer = || workload.scorer(container, &outcome.run.plan, plan.run.seed);
         let scorer = scorers
             .entry(Arc::as_ptr(moment.problem))
             .or_insert_with(scorer);
@@ -109,7 +114,12 @@ pub fn explain(
             .map(Arc::as_ref);
         let refusal = refusal_of(&outcome.run, outcome.jobs(), job);
         let terms = Terms::of(outcome, job);
-        let screen = Screen { moment, terms };
+        let deadline = deadline(&outcome.run, outcome.jobs(), job);
+        let screen = Screen {
+            moment,
+            terms,
+            deadline,
+        };
         answers.show(&match kind(&jobs[job]).demands.len() {
             1 => screen.explain(scorer, stranded, question.max_rivals(), question.is_json),
             _ => screen.explain_tasks(
@@ -133,6 +143,8 @@ struct Screen<'a> {
     moment: Moment<'a>,
     /// Its deal, in a market.
     terms: Option<Terms<'a>>,
+    /// Who has met the deadline of its last auction, if that had one.
+    deadline: Option<DeadlineRecord>,
 }
 
 impl Screen<'_> {
@@ -141,11 +153,30 @@ impl Screen<'_> {
         if let Some(terms) = &self.terms {
             answer["deal"] = terms.json();
         }
+        if let Some(deadline) = &self.deadline {
+            answer["deadline"] = json!(deadline);
+        }
         json_line(&answer)
     }
 
-    /// What became of the job, in one line.
+    /// What became of the job, and of the bids if they had a deadline.
     fn head(&self) -> String {
+        let Some(deadline) = &self.deadline else {
+            return self.fate();
+        };
+        let late = deadline.late.iter().map(|node| printable(node));
+        let late = at_most(MAX_LATE, late, |_| "...".to_owned()).join(", ");
+        format!(
+            "{}\n  {} met the deadline of {}{}",
+            self.fate(),
+            counted(deadline.bids_received.into(), "bid"),
+            milliseconds(deadline.deadline_ms),
+            only_if(!late.is_empty(), format!("; late or lost: {late}"))
+        )
+    }
+
+    /// What became of the job, in one line.
+    fn fate(&self) -> String {
         let Moment {
             job, record, left, ..
         } = &self.moment;
@@ -489,7 +520,8 @@ impl Screen<'_> {
         }
         let nodes = counted(bids.len() as u64, "node");
         let is_known = found.is_reach_known;
-        let verb = if node.is_some() && is_known && victims.is_empty() {
+        let have_all_bid = is_known && victims.is_empty() && self.deadline.is_none();
+        let verb = if node.is_some() && have_all_bid {
             "bid"
         } else {
             "had capacity"
@@ -503,6 +535,9 @@ impl Screen<'_> {
         let is_outbid = node.is_some() && own.is_none_or(|(_, credits)| *credits < bids[0].1);
         let why = match (node, workload.when_full) {
             (Some(_), _) if !is_outbid => "",
+            _ if self.deadline.as_ref().is_some_and(|it| !it.late.is_empty()) => {
+                "  Only the bids that met the deadline were compared.\n"
+            }
             (Some(_), WhenFull::Backfill) => {
                 "  Better nodes may have been kept for the first job that waited.\n"
             }

@@ -27,7 +27,7 @@ use huddle_problem::metric::Section;
 use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::{MAX_RUN_TIME, Payment, Per, Plan, RecordLevel};
 use huddle_problem::run::Run;
-use huddle_problem::workload::{Source, Workload};
+use huddle_problem::workload::Workload;
 use huddle_record::{ReadError, Recording, Summary};
 use huddle_runtime::Unsupported;
 use huddle_screen::table::Rows;
@@ -57,26 +57,13 @@ pub(crate) fn check_end_of_rent(plan: &Plan, workload: &Workload) -> Result<(), 
     if !is_market(plan) || plan.bidding.per != Per::Second || plan.run.until.time < MAX_RUN_TIME {
         return Ok(());
     }
-    let lacks_lifetime = |kind: &usize| {
-        workload.kinds[*kind]
-            .lifetime
-            .or(workload.lifetime)
-            .is_none()
-    };
-    let endless = match &workload.source {
-        Source::Kinds => (0..workload.kinds.len()).find(lacks_lifetime),
-        Source::Listed(jobs) | Source::Shuffled(jobs) => {
-            let unstated = jobs.iter().filter(|job| job.runs.is_none());
-            unstated.map(|job| job.kind as usize).find(lacks_lifetime)
-        }
-    };
-    let Some(kind) = endless else {
+    let Some(kind) = workload.endless_kind() else {
         return Ok(());
     };
     let reason = format!(
         "the jobs of `{}` never end, so `per: second` would charge them for ever; give them a \
          `lifetime`, or end the run with `run.until.time`",
-        workload.kinds[kind].name
+        kind.name
     );
     Err(Unsupported::at("bidding.per", reason))
 }

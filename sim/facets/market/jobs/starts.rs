@@ -34,7 +34,7 @@ pub fn starts(run: &Run, outcome: &JobsOutcome) -> Vec<Start> {
     let plan = &run.plan;
     let scorer = LazyCell::new(|| {
         let workload = plan.workload().expect("a market has jobs").with_counts();
-        workload.scorer(&plan.instance.container, &plan.bidding, run.seed)
+        workload.scorer(&plan.instance.container, plan, run.seed)
     });
     let start =
         |job: u32, started: Nanos, ended: Nanos, places: &[Place], deal: Option<&Arc<Deal>>| {

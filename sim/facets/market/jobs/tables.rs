@@ -33,9 +33,6 @@ pub fn add_columns_of_jobs<'a>(
 ) {
     let stated = |job: usize| outcome.jobs[job].job.worth.map(Credits::to_f64);
     let amount = |job: usize, of: fn(Bill) -> i128| bills[job].map(of).map(in_credits);
-    columns.number("lifetime_ms", |&job| {
-        outcome.jobs[job].job.runs.map(milliseconds)
-    });
     columns.number("worth", move |&job| match per {
         Per::Job => stated(job),
         Per::Second => stated(job).and(amount(job, |bill| bill.worth)),

@@ -28,7 +28,7 @@ use serde::{Deserialize, Serialize};
 use crate::Summary;
 use crate::file::{ReadError, if_present, read_csv, read_json};
 
-pub use auction::{AuctionMessageRecord, AuctionRecord};
+pub use auction::{AuctionMessageRecord, AuctionRecord, DeadlineRecord};
 pub use disruption::{DisruptionImpact, DisruptionSummary, Unplaced};
 pub use links::{EmbeddingSummary, LinkLine, LinkLoads, PathsLine};
 pub use replay::{Attribute, Incident, JobLine, KindEdge, KindGraph, Replay, Stage, StayLine};
@@ -147,6 +147,9 @@ pub struct JobCounts {
     pub refused: u64,
     /// Were interrupted, and found no other place.
     pub lost: u64,
+    /// Had not started when their patience ended; left out if no job has a patience.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub abandoned: Option<u64>,
 }
 
 /// How many jobs were refused for each reason.
@@ -161,6 +164,9 @@ pub struct RefusedCounts {
     /// The best bids asked for more than they are worth; left out if there is no market.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub too_expensive: Option<u64>,
+    /// No answer has arrived in time; left out if auctions have no deadline.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub no_answer: Option<u64>,
 }
 
 /// Reservations that jobs asked nodes for.
@@ -194,13 +200,14 @@ impl JobsSummary {
     }
 
     /// How long jobs wait, with times in words: `half of the jobs start within 74 ms, 99% within
-    /// 97 ms`. Refused ones do not count.
+    /// 97 ms`. Refused and abandoned ones do not count.
     pub fn waits(&self, noun: &str, time: impl Fn(f64) -> String) -> Option<String> {
         let Quantiles { median, p99, .. } = self.time_to_place_ms?;
         let median = time(median);
         let p99 = time(p99);
         let jobs = self.measured_jobs();
-        let which = if jobs.refused > 0 { "accepted " } else { "" };
+        let are_some_left_out = jobs.refused + jobs.abandoned.unwrap_or(0) > 0;
+        let which = if are_some_left_out { "accepted " } else { "" };
         Some(match jobs.waiting {
             0 => format!("half of the {which}{noun}s start within {median}, 99% within {p99}"),
             // Nobody knows how long these will have waited in the end.

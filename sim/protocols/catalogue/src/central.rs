@@ -60,6 +60,10 @@ impl Describe for Scheduler {
         &[Payment::FirstPrice, Payment::Vcg]
     }
 
+    fn heeds_patience(&self) -> bool {
+        true
+    }
+
     fn scheduling(&self, plan: &Plan) -> Scheduling {
         if is_oracle(plan) {
             Scheduling::Oracle

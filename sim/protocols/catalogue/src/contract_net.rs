@@ -187,6 +187,10 @@ impl Describe for Auctions {
         &[Payment::FirstPrice, Payment::Vcg]
     }
 
+    fn heeds_patience(&self) -> bool {
+        true
+    }
+
     fn scheduling(&self, _: &Plan) -> Scheduling {
         Scheduling::AtEntry
     }
@@ -204,7 +208,9 @@ impl Describe for Auctions {
         Characteristics {
             quiet_period: Some(lease.saturating_mul(quiet_leases(run))),
             quiet_period_while_jobs_wait: may_leave_jobs_to_coordinators(run, workload)
-                .then(|| lease.saturating_mul(LEASES_AFTER_LOSS)),
+                .then(|| lease.saturating_mul(LEASES_AFTER_LOSS))
+                .max(time_to_meet_deadline(plan)),
+            deadline: ContractNet::deadline(&plan.bidding.parameters),
             has_long_pauses: do_prices_vary_by_job(run),
             lease: Some(lease),
             reach: Some(Reach {
@@ -221,6 +227,19 @@ impl Describe for Auctions {
     }
 }
 
+/// How long a waiting job may go without a change if its auctions can miss their deadline by chance.
+fn time_to_meet_deadline(plan: &Plan) -> Option<Nanos> {
+    let parameters = &plan.bidding.parameters;
+    let deadline = ContractNet::deadline(parameters).filter(|_| plan.has_faults())?;
+    let for_retries = lease(plan).saturating_mul(LEASES_AFTER_LOSS);
+    if plan.transport() == Transport::Reliable {
+        return Some(for_retries);
+    }
+    // In each attempt, the auction and all repetitions of the award may last a whole deadline.
+    let attempts = u64::from(ContractNet::attempts(parameters));
+    Some(for_retries.saturating_add(deadline.saturating_mul(attempts * (attempts + 1))))
+}
+
 /// Whether it is a market in which the price of one job says nothing about that of another.
 fn do_prices_vary_by_job(run: &Run) -> bool {
     let plan = &run.plan;
@@ -229,7 +248,7 @@ fn do_prices_vary_by_job(run: &Run) -> bool {
         let container = &plan.instance.container;
         let workload = it.with_counts();
         let kinds = workload.resolved_kinds(container);
-        let scoring = workload.scoring(&kinds, container, &plan.bidding, run.seed);
+        let scoring = workload.scoring(&kinds, container, plan, run.seed);
         scoring.varies_by_job()
     })
 }

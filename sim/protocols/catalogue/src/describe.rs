@@ -73,6 +73,12 @@ pub trait Describe: Send + Sync {
         &[]
     }
 
+    /// For a protocol for jobs, whether no node starts a job for the first time once
+    /// `JobSpec::is_abandoned`. Otherwise, jobs with a `patience` are refused.
+    fn heeds_patience(&self) -> bool {
+        false
+    }
+
     /// Whether its nodes are sure to fall silent in every run of a plan with a request. Such a run
     /// has no default time limit.
     fn always_ends(&self, plan: &Plan) -> bool {

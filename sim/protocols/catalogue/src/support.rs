@@ -128,6 +128,22 @@ pub fn market_can_run(
     Ok(())
 }
 
+/// Refuses jobs with a patience under a protocol that would start them too late.
+pub fn patience_is_heeded(
+    plan: &Plan,
+    workload: &Workload,
+    heeds: bool,
+) -> Result<(), Unsupported> {
+    if heeds || !workload.has_patience() {
+        return Ok(());
+    }
+    Err(Unsupported::by_strategy(format!(
+        "`{}` might start a job after its `patience` has ended; use `contract_net` or `central`, or \
+         let the protocol check `JobSpec::is_abandoned` and say so in `Describe::heeds_patience`",
+        plan.bidding.strategy
+    )))
+}
+
 /// What no protocol for jobs can do, or only one that finds paths.
 pub fn jobs_can_run(workload: &Workload, spec: &StrategySpec) -> Result<(), Unsupported> {
     if matches!(workload.rule, Rule::Grc) {

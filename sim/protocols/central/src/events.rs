@@ -9,7 +9,7 @@ use huddle_problem::workload::Job;
 use huddle_problem::workload::Place;
 use huddle_problem::workload::outcome::{JobState, JobsOutcome};
 
-/// When and where each job arrived, started, stopped, ended or was refused, in the order of time.
+/// When and where each job arrived, started, stopped, ended or was given up, in the order of time.
 pub fn events(outcome: &JobsOutcome) -> Vec<Event> {
     let mut events = Vec::new();
     let mut tell = |job: usize, at: Nanos, node: ContainerId, change: JobChange| {
@@ -74,6 +74,7 @@ pub fn events(outcome: &JobsOutcome) -> Vec<Event> {
                     JobChange::Finished,
                 );
             }
+            (JobState::Abandoned, Some(at)) => tell(number, at, entry, JobChange::Abandoned),
             (state, at) if state.is_refused() => {
                 tell(
                     number,

@@ -227,9 +227,9 @@ impl Central {
             .map(|(_, problem)| problem)
             .dedup_by(|one, other| Arc::ptr_eq(one, other))
             .any(|problem| {
-                let scorer =
-                    self.workload
-                        .scorer(&problem.container, &self.run.plan.bidding, self.seed);
+                let scorer = self
+                    .workload
+                    .scorer(&problem.container, &self.run.plan, self.seed);
                 let free_capacities = full_capacities(&self.workload, &problem.container);
                 best_of_all(
                     (JobRef::ANY, number, &self.shapes[number]),

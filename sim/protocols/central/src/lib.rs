@@ -251,6 +251,8 @@ struct Central {
     queue: Queue,
     /// How many jobs have joined that queue.
     queued: u64,
+    /// For each job that may be abandoned in that queue, the order with which it has joined.
+    orders: FxHashMap<usize, u64>,
     /// With `overtaking`: when the next job that waits is looked at.
     next_in_queue: Option<Nanos>,
     /// Jobs that had to leave for others of a higher priority, and have not been placed again yet.
@@ -277,7 +279,7 @@ impl Central {
         } else {
             Vec::new()
         };
-        let scorer = counted.scorer(container, &plan.bidding, seed);
+        let scorer = counted.scorer(container, plan, seed);
         let settled: FxHashMap<u32, Place> =
             initial_placements(&counted, &jobs, container, &scorer).collect();
         let mut free_capacities = empty.clone();
@@ -326,6 +328,7 @@ impl Central {
             aside: Vec::new(),
             queue,
             queued: 0,
+            orders: FxHashMap::default(),
             next_in_queue: None,
             preempted: Vec::new(),
             restarts: BTreeSet::new(),
@@ -395,14 +398,18 @@ impl Central {
                 .chain(timer.map(|(at, _)| at))
                 .chain(next_in_queue)
                 .chain(restart.map(|(at, _)| at));
-            let Some(now) = times.min() else {
-                if !self.queue.priced_out.give_last_chance() {
-                    return Verdict::Completed;
-                }
+            let next_event = times.min();
+            // Jobs get their last chance before they are abandoned.
+            if next_event.is_none() && self.queue.priced_out.give_last_chance() {
                 self.admit_waiting();
                 self.place_preempted();
                 self.job_tracker.sample();
                 continue;
+            }
+            let abandonment = self.job_tracker.next_abandonment();
+            let times = next_event.into_iter().chain(abandonment.map(|(at, _)| at));
+            let Some(now) = times.min() else {
+                return Verdict::Completed;
             };
             if now > until {
                 self.job_tracker.pass_time(until);
@@ -434,6 +441,8 @@ impl Central {
                 self.restarts.pop_first();
                 self.wait(job);
                 self.admit_waiting();
+            } else if let Some((_, job)) = abandonment.filter(|(at, _)| *at == now) {
+                self.abandon(job);
             } else if let Some((_, client)) = timer.filter(|(at, _)| *at == now) {
                 self.wake_client(clients, client);
                 control.report(Progress {
@@ -711,7 +720,7 @@ impl Central {
             self.instance = Arc::clone(&self.problems[problem as usize]);
             self.scorer = self
                 .workload
-                .scorer(&self.instance.container, &self.run.plan.bidding, self.seed)
+                .scorer(&self.instance.container, &self.run.plan, self.seed)
                 .into();
             self.bids.forget(&self.scorer);
             self.tallies = self.scorer.affinities().tallies();

@@ -77,6 +77,32 @@ impl Central {
         let class = (self.kind_of(job), self.priority(job as u32));
         self.queued += 1;
         self.queue.push(job as u32, class, self.queued);
+        if self.job_tracker.jobs[job].job.patience.is_some() {
+            self.orders.insert(job, self.queued);
+        }
+    }
+
+    /// The patience of a job ends, wherever it waits. It may have held up others.
+    pub(super) fn abandon(&mut self, job: usize) {
+        let kind = self.kind_of(job);
+        if let Some(equals) = self.waiting.get_mut(&self.lines[kind])
+            && let Ok(position) = equals.binary_search(&(job as u32))
+        {
+            equals.remove(position);
+        } else {
+            self.aside.retain(|other| *other as usize != job);
+        }
+        if let Some(order) = self.orders.remove(&job) {
+            self.queue.remove((kind, self.priority(job as u32)), order);
+        }
+        let reference = self.reference(job);
+        self.queue
+            .priced_out
+            .remove(reference, kind, &self.workload.kinds[kind]);
+        self.award(job, &[], None);
+        self.job_tracker.abandon(job);
+        self.admit_waiting();
+        self.place_preempted();
     }
 
     /// Whether some job runs for each condition that keeps a kind near others.

@@ -8,9 +8,10 @@
 //!    neighbours. They pass it on until `reach` hops are used up.
 //! 2. **Bid.** Nodes with free capacity answer with bids. Answers retrace the route of the
 //!    announcement, and are merged on the way.
-//! 3. **Award.** When all have answered, the holder hands the job over to the best node. If that
-//!    one has no free capacity any more, it tries the next best one. When no bid is left, it
-//!    announces the job again. A job that waits is announced twice as far after each failure.
+//! 3. **Award.** When all have answered, or at the `deadline`, the holder hands the job over to the
+//!    best node. If that one has no free capacity any more, it tries the next best one. When no bid
+//!    is left, it announces the job again. A job that waits is announced twice as far after each
+//!    failure.
 //! 4. **Run.** The new holder starts the job, and is responsible for it until its end. One with
 //!    several tasks first reserves capacity for the others.
 //!
@@ -18,9 +19,10 @@
 //! also sets the payments when it awards the job. A bid binds its node for that auction, whatever it
 //! has won since.
 //!
-//! Under the raw transport that is all: what gets lost stays lost. Under the reliable one, nodes
-//! retransmit, and neighbours exchange heartbeats and *claim* the jobs of one that falls silent. A
-//! claim is a question to the whole network: whoever still runs the job objects, and keeps it.
+//! Under the raw transport that is all: without a deadline, what gets lost stays lost. Under the
+//! reliable one, nodes retransmit, and neighbours exchange heartbeats and *claim* the jobs of one
+//! that falls silent. A claim is a question to the whole network: whoever still runs the job
+//! objects, and keeps it.
 //! `docs/design/jobs.md` explains the protocol, and why no job is lost.
 //!
 //! A node knows the [`Settings`], its own attributes and links, and what messages have told it. It
@@ -124,6 +126,11 @@ impl AuctionId {
     pub const CLAIMED: u32 = 1 << 29;
     const RANDOM_FLAGS: u32 = Self::RANDOM_BIDS | Self::RANDOM_TIES;
     const FLAGS: u32 = Self::RANDOM_FLAGS | Self::CLAIMED;
+
+    /// Tells it from the other auctions of its job, in reports.
+    fn key(self) -> u64 {
+        u64::from(self.by.0) << 32 | u64::from(self.number)
+    }
 }
 
 /// What nodes send each other. Nearly all messages are announcements and answers, so the rest is
@@ -138,6 +145,8 @@ pub enum Message {
         job: Arc<Job>,
         /// Hops that are left behind the receiver.
         hops: u8,
+        /// When the auction closes; [`Nanos::MAX`] without a deadline.
+        closes: Nanos,
         /// Whether it was sent before.
         is_repeated: ForMetrics<bool>,
     },
@@ -149,6 +158,8 @@ pub enum Message {
         hops: u8,
         /// The bids worth knowing.
         bids: Box<[Bid]>,
+        /// Whether more bids may follow, since the sender still waits for others.
+        is_partial: bool,
         /// Whether it was sent before.
         is_repeated: ForMetrics<bool>,
     },
@@ -346,6 +357,8 @@ enum Alarm {
     HeartbeatTick,
     /// Nobody has acknowledged a release.
     Releases,
+    /// An auction has reached its half-time, or closes.
+    Deadline,
     /// The holder of a job goes on.
     Job(u32),
     /// The lease of a job may have ended.
@@ -359,6 +372,7 @@ impl From<Alarm> for Timer {
         let (kind, number) = match alarm {
             Alarm::HeartbeatTick => (0, 0),
             Alarm::Releases => (0, 1),
+            Alarm::Deadline => (0, 2),
             Alarm::Job(job) => (1, job),
             Alarm::Tenancy(job) => (2, job),
             Alarm::Auction(number) => (3, number),
@@ -372,7 +386,8 @@ impl From<Timer> for Alarm {
         let number = bits >> 2;
         match (bits & 3, number) {
             (0, 0) => Self::HeartbeatTick,
-            (0, _) => Self::Releases,
+            (0, 1) => Self::Releases,
+            (0, _) => Self::Deadline,
             (1, _) => Self::Job(number),
             (2, _) => Self::Tenancy(number),
             _ => Self::Auction(number),
@@ -386,6 +401,7 @@ const REACH: &str = "reach";
 pub const MAX_HOPS: u8 = 32;
 const ATTEMPTS: &str = "attempts";
 const LEASE: &str = "lease";
+const DEADLINE: &str = "deadline";
 
 impl ContractNet {
     /// Its name and parameters.
@@ -409,8 +425,8 @@ impl ContractNet {
                 parameter(
                     ATTEMPTS,
                     "how often a job is announced before it is refused, if others take the \
-                     capacity that was offered; in the later attempts, bids are sampled at \
-                     random; for a job that may wait, only equal ones",
+                     capacity that was offered, or no answer meets the `deadline`; in the later \
+                     attempts, bids are sampled at random; for a job that may wait, only equal ones",
                     ParameterKind::Integer(1, 1_000),
                     8,
                 ),
@@ -420,6 +436,12 @@ impl ContractNet {
                      jobs, under the reliable transport",
                     ParameterKind::Seconds,
                     10,
+                ),
+                ParameterSpec::new(
+                    DEADLINE,
+                    ParameterKind::Duration,
+                    "an auction closes at most this long after its announcement, and later bids do \
+                     not count; by default it waits for all answers",
                 ),
             ],
             one_outcome: false,
@@ -442,6 +464,17 @@ impl ContractNet {
         whole(parameters, LEASE, 10) * SECOND
     }
 
+    /// The deadline that these parameters ask for, if any.
+    pub fn deadline(parameters: &Parameters) -> Option<Nanos> {
+        let is_given = parameters.contains_key(DEADLINE);
+        is_given.then(|| whole(parameters, DEADLINE, 0))
+    }
+
+    /// How often these parameters let a job be announced before it is refused.
+    pub fn attempts(parameters: &Parameters) -> u16 {
+        whole(parameters, ATTEMPTS, 8) as u16
+    }
+
     /// The protocol with these settings.
     pub fn new(settings: Settings) -> Self {
         let kinds = &settings.kinds;
@@ -454,9 +487,7 @@ impl ContractNet {
             .map(str::to_owned)
             .collect();
         let terms = itertools::izip!(kinds, relations, relation::groups(kinds))
-            .map(|(kind, relations, group)| {
-                Arc::new(Terms::new(kind, relations, group, settings.size))
-            })
+            .map(|(kind, relations, group)| Arc::new(Terms::new(kind, relations, group, &settings)))
             .collect();
         let priorities = kinds.iter().map(|kind| kind.priority);
         Self {
@@ -489,6 +520,9 @@ impl ContractNet {
             kind_id: spec.kind_id,
             terms,
             worth: spec.worth.filter(|_| self.scoring.needs_worth()),
+            lifetime: spec.lifetime,
+            start_by: spec.start_by,
+            entry: spec.entry,
             home: spec.home,
             is_bound: spec.ends == Ends::WhenWithdrawn,
             first_quorum,
@@ -618,7 +652,9 @@ impl Protocol for ContractNet {
         // An auction, or the job, version and sender of a packet.
         const HEAD: usize = 12;
         let bytes = match message {
-            Message::Announce { job, .. } => HEAD + 1 + job.wire_bytes(),
+            Message::Announce { job, .. } => {
+                HEAD + 1 + job.wire_bytes() + self.deadline.map_or(0, |_| size_of::<Nanos>())
+            }
             Message::Answer { bids, .. } => {
                 HEAD + 1 + bids.iter().map(Bid::wire_bytes).sum::<usize>()
             }
@@ -641,6 +677,7 @@ impl Protocol for ContractNet {
             | Message::Search { packet, .. } => Some(match packet.content {
                 Content::CallForBids(..) => AuctionStep::Announce,
                 Content::Bids(_) => AuctionStep::Bid,
+                Content::NoAnswer => AuctionStep::Decline,
                 _ => AuctionStep::Award,
             }),
             Message::Wait(_) | Message::Heartbeat(_) => None,
@@ -767,6 +804,7 @@ impl Step<'_> {
             Input::Timer(timer) => match timer.into() {
                 Alarm::HeartbeatTick => self.heartbeat_tick(),
                 Alarm::Releases => self.retransmit_releases(),
+                Alarm::Deadline => self.meet_deadlines(),
                 Alarm::Job(job) => self.on_job_timer(job),
                 Alarm::Tenancy(job) => self.check_lease(job),
                 Alarm::Auction(number) => self.ask_again(number),
@@ -812,6 +850,7 @@ impl Step<'_> {
         // An auction that ends now must not start a job that is then taken for stopped.
         self.claim_all();
         self.resume_auctions();
+        self.resume_deadlines();
         self.watch_again();
     }
 
@@ -850,14 +889,19 @@ impl Step<'_> {
         self.node.auctions.is_heard(from);
         match message {
             Message::Announce {
-                auction, job, hops, ..
-            } => self.announced(from, auction, job, hops),
+                auction,
+                job,
+                hops,
+                closes,
+                ..
+            } => self.announced(from, auction, job, hops, closes),
             Message::Answer {
                 auction,
                 hops,
                 bids,
+                is_partial,
                 ..
-            } => self.collect(from, auction, hops, bids),
+            } => self.collect(from, auction, hops, bids, is_partial),
             Message::Wait(auction) => self.wait_longer(from, auction),
             Message::Heartbeat(heartbeat) => self.on_heartbeat(from, *heartbeat),
             Message::Packet(packet) => self.carry(from, packet),

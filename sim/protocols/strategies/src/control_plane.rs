@@ -161,11 +161,20 @@ struct JobUpdate {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 enum JobStatus {
     Arrived,
+    /// It has started for the first time. Only a job with a patience needs to tell.
+    Started,
     Ended,
     /// There is insufficient capacity for it here.
     Refused,
     /// It stopped when the node went down, and could start here again.
     Stopped,
+}
+
+impl JobStatus {
+    /// Whether the job was ordered to run on the node, and does not.
+    fn has_left(self) -> bool {
+        matches!(self, Self::Ended | Self::Refused | Self::Stopped)
+    }
 }
 
 /// What a node must run.
@@ -277,6 +286,8 @@ enum Alarm {
     Watch,
     /// Jobs that are too expensive may get another try.
     LastChance,
+    /// The patience of a waiting job may have ended.
+    Patience,
 }
 
 impl From<Alarm> for Timer {
@@ -291,7 +302,8 @@ impl From<Timer> for Alarm {
             0 => Self::Heartbeat,
             1 => Self::Retransmit,
             2 => Self::Watch,
-            _ => Self::LastChance,
+            3 => Self::LastChance,
+            _ => Self::Patience,
         }
     }
 }
@@ -411,12 +423,16 @@ impl ControlPlane {
         Scoring::capacity(self.settings.scoring.resources(), attributes.as_ref())
     }
 
-    /// The size of a job's demands, conditions and worth on the wire.
+    /// The size of a job's demands, conditions, worth and patience on the wire.
     fn job_bytes(&self, job: &JobSpec) -> usize {
         let relations = job.kind.relations.iter();
         let relations: usize = relations.map(|it| relation_bytes(it.kinds.len())).sum();
         let has_worth = job.worth.is_some() && self.settings.scoring.needs_worth();
-        ID + kind_bytes(&job.kind) + relations + usize::from(has_worth) * AMOUNT
+        ID + kind_bytes(&job.kind)
+            + relations
+            + usize::from(has_worth) * AMOUNT
+            + self.settings.scoring.bytes_of_facts()
+            + job.start_by.map_or(0, |_| size_of::<Nanos>())
     }
 }
 
@@ -474,6 +490,7 @@ impl Protocol for ControlPlane {
                 Alarm::Retransmit => step.retransmit(),
                 Alarm::Watch => step.watch(),
                 Alarm::LastChance => step.give_last_chance(),
+                Alarm::Patience => step.on_end_of_patience(),
             },
             Input::Message { neighbour, message } => step.receive(neighbour as u16, message),
             // It has a failure detector of its own, and takes no jobs that can be withdrawn.
@@ -956,7 +973,7 @@ impl<E: Effects<Message>> Step<'_, E> {
                 .node
                 .news
                 .iter()
-                .any(|news| news.job.id == job && news.status != JobStatus::Arrived);
+                .any(|news| news.job.id == job && news.status.has_left());
             if !has_ended && !self.node.running.contains_key(&job) {
                 self.begin(assignment);
             }
@@ -979,8 +996,11 @@ impl<E: Effects<Message>> Step<'_, E> {
                 .may_run(self.node.id, self.node.attributes.as_ref(), 0)
     }
 
-    fn begin(&mut self, assignment: Assignment) {
+    fn begin(&mut self, mut assignment: Assignment) {
         let Assignment { job, held, deal } = &assignment;
+        if job.is_abandoned(self.now) {
+            return self.tell_leader(assignment.job, JobStatus::Refused);
+        }
         if !self.admits(job)
             || !self
                 .node
@@ -1001,7 +1021,12 @@ impl<E: Effects<Message>> Step<'_, E> {
         }
         self.effects.report(job.id, JobEvent::Started(vec![place]));
         self.effects.start_task(job.id, 0);
-        self.node.running.insert(job.id, assignment);
+        if job.start_by.is_some() {
+            assignment.job = job.after_start();
+            // The acknowledgement of these orders takes the news along.
+            self.note(Arc::clone(&assignment.job), JobStatus::Started);
+        }
+        self.node.running.insert(assignment.job.id, assignment);
     }
 
     /// Stops a job and releases its capacity. Returns the job if it ran here.

@@ -5,7 +5,7 @@ container: {pools: {a: {count: 2, cpu: 4}}, generate: {topology: complete}}
 resources: {cpu: {}}
 workload:
   jobs:
-    plain: {demand: {cpu: 1}}
+    plain: {demand: {cpu: 1}, patience: 1min}
     round: {demand: {cpu: 1}, worth: {uniform_int: [1, 9]}}
     usual: {demand: {cpu: 1}, worth: {normal: [5, 1]}}
   worth: {exponential: 5}

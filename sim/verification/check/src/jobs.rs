@@ -464,7 +464,8 @@ impl<'a, P: JobProtocol> Jobs<'a, P> {
             if event.change().is_some() {
                 self.note_change(state);
             }
-            violation = violation.or(Rc::make_mut(&mut state.invariants).note(id, *job, event));
+            let invariants = Rc::make_mut(&mut state.invariants);
+            violation = violation.or(invariants.note(id, *job, event, state.now));
         }
         violation
     }

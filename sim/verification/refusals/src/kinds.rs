@@ -50,7 +50,7 @@ pub fn refusals(run: &Run, outcome: &JobsOutcome, is_complete: bool) -> Vec<Opti
     let at = outcome.quiescent_at();
     let before = &plan.instance.container;
     let instance = timeline.map_or(&plan.instance, |timeline| timeline.problem(at));
-    let scorer = workload.scorer(&instance.container, &plan.bidding, 0);
+    let scorer = workload.scorer(&instance.container, plan, 0);
     let mut tallies = scorer.affinities().tallies();
     for record in outcome
         .jobs
@@ -118,6 +118,8 @@ pub fn refusals(run: &Run, outcome: &JobsOutcome, is_complete: bool) -> Vec<Opti
             refusal.with_open_nodes(if run.protocol.has_servers() {
                 "with capacity when the last was refused, which the scheduler may have \
                  assigned already"
+            } else if run.protocol.deadline.is_some() {
+                "with capacity when the last was refused (perhaps late, or out of reach)"
             } else {
                 "with capacity when the last was refused (perhaps out of reach)"
             })
@@ -132,6 +134,9 @@ pub fn refusals(run: &Run, outcome: &JobsOutcome, is_complete: bool) -> Vec<Opti
             refusal.with_open_nodes(what)
         } else if is_late || !is_complete {
             refusal.with_open_nodes("with capacity at the end of the run")
+        } else if run.protocol.deadline.is_some() {
+            refusal
+                .with_open_nodes("with capacity, but late, out of reach or ruled out by conditions")
         } else if is_undecided(&scorer, kind, &nodes) {
             refusal.undecided()
         } else if workload.kinds[kind].demands.len() > 1 {
@@ -223,7 +228,7 @@ pub fn refusal_at(
         free_capacities: &free_capacities,
         is_up: &is_up,
     };
-    let scorer = workload.scorer(&instance.container, &plan.bidding, 0);
+    let scorer = workload.scorer(&instance.container, plan, 0);
     let tally = scorer
         .affinities()
         .tally(kind, &open.map(|it| (kind_of(it), it.node)).collect_vec());

@@ -18,7 +18,7 @@ mod moment;
 use std::sync::Arc;
 
 use huddle_problem::run::Run;
-use huddle_problem::workload::outcome::JobsOutcome;
+use huddle_problem::workload::outcome::{JobState, JobsOutcome};
 use huddle_problem::workload::refusal::Refusal;
 
 pub use bottleneck::{Bottleneck, Placements};
@@ -36,21 +36,36 @@ pub fn explain(run: &Run, outcome: &mut JobsOutcome, is_complete: bool) {
         outcome.refusals = kinds::refusals(run, outcome, is_complete);
     }
     links::explain_links(run, outcome);
-    explain_prices(outcome);
+    explain_own_fates(outcome);
     let has_crashes = run.faults().is_some_and(|it| !it.steps().is_empty());
-    losses::explain(outcome, has_crashes);
+    // After a deadline, nodes try again, so no single message strands a job.
+    if run.protocol.deadline.is_none() {
+        losses::explain(outcome, has_crashes);
+    }
 }
 
-/// The amounts differ from job to job, and are in its deal. So all these jobs can share one reason.
-fn explain_prices(outcome: &mut JobsOutcome) {
-    let reason = Arc::new(Refusal {
-        held: Some("too expensive: the best bids ask for more than the job is worth".to_owned()),
-        ..Refusal::default()
+/// Enters the reasons that have nothing to do with the state of nodes. Amounts and times differ from
+/// job to job, and are in its record. So many jobs can share one reason.
+fn explain_own_fates(outcome: &mut JobsOutcome) {
+    let [too_expensive, no_answer, abandoned] = [
+        "too expensive: the best bids ask for more than the job is worth",
+        "no answer arrived before the `deadline`, in any of the `attempts`",
+        "abandoned: it had not started when its `patience` ended",
+    ]
+    .map(|reason| {
+        Arc::new(Refusal {
+            held: Some(reason.to_owned()),
+            ..Refusal::default()
+        })
     });
     for (job, record) in (0..).zip(&outcome.jobs) {
-        if record.is_priced_out() {
-            outcome.own_refusals.insert(job, Arc::clone(&reason));
-        }
+        let reason = match record.state {
+            JobState::NoAnswer => &no_answer,
+            JobState::Abandoned => &abandoned,
+            _ if record.is_priced_out() => &too_expensive,
+            _ => continue,
+        };
+        outcome.own_refusals.insert(job, Arc::clone(reason));
     }
 }
 

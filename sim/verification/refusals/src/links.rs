@@ -110,8 +110,8 @@ pub fn refusals_with_links(
         let problem = timeline.map_or(&plan.instance, |timeline| timeline.problem(at));
         let container = &problem.container;
         scorer.take_if(|(known, _)| !Arc::ptr_eq(known, problem));
-        let (_, scorer) = scorer
-            .get_or_insert_with(|| (problem, workload.scorer(container, &plan.bidding, run.seed)));
+        let (_, scorer) =
+            scorer.get_or_insert_with(|| (problem, workload.scorer(container, plan, run.seed)));
         let mut view = View::idle(workload, container, timeline, at);
         for it in open_of_nodes.iter().filter(|it| counts(it.job, it.from)) {
             let kind = &workload.kinds[outcome.jobs[it.job as usize].job.kind as usize];

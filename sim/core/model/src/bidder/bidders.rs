@@ -13,7 +13,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 
 use super::{Bidder, BidderSpec, Description, Lot, Seat};
-use crate::job::{Deal, JobRef, Kind, Place, Shape};
+use crate::job::{Deal, Distances, JobRef, Kind, Place, Shape};
 use crate::random::{Purpose, draw};
 use crate::time::Nanos;
 use crate::{
@@ -108,6 +108,53 @@ struct OpenBid {
     bid: f64,
     at: Nanos,
     free: Demand,
+}
+
+/// Where the tasks of a job have started, and on which terms.
+struct Award<'a> {
+    places: &'a [Place],
+    /// For each task, the one whose bid stands for it.
+    stand_ins: &'a [usize],
+    deal: Option<&'a Deal>,
+    bids: &'a [OpenBid],
+}
+
+impl Award<'_> {
+    /// The nodes of the tasks for which a lot stands.
+    fn winners(&self, lot: RequestId) -> impl Iterator<Item = ContainerId> {
+        let tasks = self.places.iter().zip(self.stand_ins);
+        let of_lot = tasks.filter(move |(_, stand_in)| **stand_in == lot.index());
+        of_lot.map(|(place, _)| place.node)
+    }
+
+    /// How many of these tasks a node has won.
+    fn count(&self, node: ContainerId, lot: RequestId) -> usize {
+        self.winners(lot).filter(|winner| *winner == node).count()
+    }
+
+    /// What a node pays for them; `None` if it has won none.
+    fn payment(&self, node: ContainerId, lot: RequestId) -> Option<f64> {
+        let won = Some(self.count(node, lot)).filter(|won| *won > 0)?;
+        let mut shares = self.deal.iter().flat_map(|deal| &deal.shares);
+        let Some(share) = shares.find(|share| share.node == node) else {
+            return Some(0.0);
+        };
+        let all = self.places.iter().filter(|it| it.node == node).count();
+        if won == all {
+            return Some(share.payment.to_f64());
+        }
+        // Its tasks share the discount evenly. A node without a bidder has no bid here.
+        let is_its = |it: &&OpenBid| (it.node, it.request) == (node, lot);
+        let own = self.bids.iter().find(is_its);
+        let bid = own.map_or(share.bid.to_f64() / all as f64, |it| it.bid);
+        let discount = (share.bid - share.payment).to_f64() / all as f64;
+        Some((bid - discount) * won as f64)
+    }
+
+    /// What the node pays that has won the first of these tasks.
+    fn price(&self, lot: RequestId) -> Option<f64> {
+        self.payment(self.winners(lot).next()?, lot)
+    }
 }
 
 impl Bidders {
@@ -280,6 +327,7 @@ impl Bidders {
         node: Position,
         (job, kind, task): (JobRef, &Kind, usize),
         credits: f64,
+        distances: Option<&Arc<Distances>>,
     ) -> Option<f64> {
         let request = RequestId::at(task);
         let mut state = self.state();
@@ -293,12 +341,15 @@ impl Bidders {
                 return Some(it.bid);
             }
             let ended = open.remove(position);
-            self.tell(&mut state, &ended, None);
+            self.tell(&mut state, ended.node, &ended.lot, None);
         }
         let known = state.stand_ins.entry(Arc::clone(&kind.name));
         known.or_insert_with(|| stand_ins(kind));
         let description = state.describe(Some(&kind.name), request, &kind.request.nodes);
-        let lot = state.lot(description, kind.demands[task].clone(), credits, Some(job));
+        let lot = Lot {
+            distances: distances.map(|it| (node.id, Arc::clone(it))),
+            ..state.lot(description, kind.demands[task].clone(), credits, Some(job))
+        };
         let bid = self.ask(&mut state, node, request, lot);
         if bid.is_none() {
             state.declined.insert((node.id, Arc::clone(&kind.name)));
@@ -363,27 +414,21 @@ impl Bidders {
         let mut state = self.state();
         let deal = state.deals.remove(&job);
         let open = state.open.remove(&Some(job)).unwrap_or_default();
-        for mut bid in open {
-            let kind = bid.lot.description.kind_of_job.as_ref();
-            let stand_ins = &state.stand_ins[kind.expect("it is a bid on a job")];
-            let tasks = places.iter().zip(stand_ins.iter());
-            let own = tasks.filter(|(place, _)| place.node == bid.node);
-            let won = own
-                .clone()
-                .filter(|(_, it)| **it == bid.request.index())
-                .count();
-            let mut shares = deal.iter().flat_map(|deal| &deal.shares);
-            let payment = match shares.find(|share| share.node == bid.node) {
-                _ if won == 0 => None,
-                None => Some(0.0),
-                Some(share) if won == own.clone().count() => Some(share.payment.to_f64()),
-                Some(share) => {
-                    let discount = (share.bid - share.payment).to_f64() / own.count() as f64;
-                    Some((bid.bid - discount) * won as f64)
-                }
-            };
-            bid.lot.count = won.max(1) as u32;
-            self.tell(&mut state, &bid, payment);
+        let Some(first) = open.first() else { return };
+        let kind = first.lot.description.kind_of_job.as_ref();
+        let stand_ins = Arc::clone(&state.stand_ins[kind.expect("it is a bid on a job")]);
+        let award = Award {
+            places,
+            stand_ins: &stand_ins,
+            deal: deal.as_deref(),
+            bids: &open,
+        };
+        for bid in &open {
+            let payment = award.payment(bid.node, bid.request);
+            let mut lot = bid.lot.clone();
+            lot.count = award.count(bid.node, bid.request).max(1) as u32;
+            lot.price = payment.or_else(|| award.price(bid.request));
+            self.tell(&mut state, bid.node, &lot, payment);
         }
     }
 
@@ -394,7 +439,9 @@ impl Bidders {
         tender: &Tender,
         won: impl Iterator<Item = (Host<'h>, RequestId, Won)>,
     ) {
+        let mut prices = FxHashMap::default();
         let won = won.filter_map(|(host, request, won)| {
+            prices.entry(request).or_insert(won.payment);
             let (credits, _) = tender.credits_and_demand(host, request).ok()?;
             Some((self.answer(tender, host, request, credits)?.lot, won))
         });
@@ -405,14 +452,17 @@ impl Bidders {
             if let Some(discounted) = won.and_then(|won| won.discounted) {
                 bid.lot.credits = discounted;
             }
-            self.tell(&mut state, &bid, won.map(|won| won.payment));
+            let payment = won.map(|won| won.payment);
+            let of_other = prices.get(&bid.request).filter(|_| bid.lot.job.is_none());
+            bid.lot.price = payment.or(of_other.copied());
+            self.tell(&mut state, bid.node, &bid.lot, payment);
         }
         state.is_over = true;
     }
 
-    fn tell(&self, state: &mut State, bid: &OpenBid, payment: Option<f64>) {
-        self.call(state, bid.node, ("outcome", &bid.lot), |bidder, seat| {
-            bidder.outcome(&bid.lot, payment, seat)
+    fn tell(&self, state: &mut State, node: ContainerId, lot: &Lot, payment: Option<f64>) {
+        self.call(state, node, ("outcome", lot), |bidder, seat| {
+            bidder.outcome(lot, payment, seat)
         });
     }
 
@@ -508,6 +558,8 @@ impl State {
             credits,
             job,
             count: 1,
+            price: None,
+            distances: None,
         }
     }
 }

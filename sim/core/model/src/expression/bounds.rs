@@ -78,6 +78,7 @@ impl Expression {
                 Instruction::Number(number) => Bounds::of([number]),
                 Instruction::Base => base,
                 Instruction::Attribute(position) => bounds(&self.attributes[position]),
+                Instruction::Draw(_) => Bounds::of([0.0, 1.0]),
                 Instruction::Apply(operation, count) => {
                     let operands = stack.split_off(stack.len() - count);
                     result_of(operation, &operands)
@@ -101,6 +102,7 @@ fn result_of(operation: Operation, operands: &[Bounds]) -> Bounds {
         Operation::Or => any_of(operands),
         _ if operands.iter().any(|it| it.is_empty()) => Bounds::EMPTY,
         Operation::If => any_of(&operands[1..]),
+        Operation::Uniform => any_of(&operands[..2]),
         Operation::One(_) => {
             let points = operands[0].turning_points();
             Bounds::of_results(&points.map(|point| operation.apply(&[Some(point)])))

@@ -6,7 +6,7 @@
 //! Results do not depend on the machine: +, −, ×, ÷, %, square roots and rounding are exact in IEEE
 //! 754, and exponentials and logarithms come from `libm`.
 
-use Operation::{Distance, If, Irregular, Many, One, Or, Two};
+use Operation::{Distance, If, Irregular, Many, One, Or, Two, Uniform};
 
 /// What an operator or a function does with its operands.
 #[derive(Clone, Copy)]
@@ -26,7 +26,12 @@ pub(super) enum Operation {
     If,
     /// The Euclidean distance between two points in the plane, each given by two operands.
     Distance,
+    /// A number between two operands. The parser adds a third, which is drawn from [0, 1).
+    Uniform,
 }
+
+/// The name of the function that draws a number. Most formulas may not call it.
+pub(super) const UNIFORM: &str = "uniform";
 
 /// All functions, in the order of messages.
 pub(super) const FUNCTIONS: &[(&str, Operation)] = &[
@@ -84,6 +89,10 @@ impl Operation {
                     })
                 })
             }
+            Uniform => {
+                let drawn = first? + (operands[1]? - first?) * operands[2]?;
+                Some(if drawn.is_finite() { drawn } else { f64::NAN })
+            }
             Or => operands.iter().find_map(|operand| *operand),
             If => Some(match (first?, operands[1]?, operands[2]?) {
                 (0.0, _, otherwise) => otherwise,
@@ -107,7 +116,7 @@ impl Operation {
     pub fn takes_other_than(self, count: usize) -> Option<&'static str> {
         match self {
             One(_) => (count != 1).then_some("1 argument"),
-            Two(_) | Irregular(_) => (count != 2).then_some("2 arguments"),
+            Two(_) | Irregular(_) | Uniform => (count != 2).then_some("2 arguments"),
             Many(_) | Or => (count < 2).then_some("2 or more arguments"),
             If => (count != 3).then_some("3 arguments"),
             Distance => (count != 4).then_some("4 arguments"),

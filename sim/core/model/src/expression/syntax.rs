@@ -4,7 +4,7 @@
 //! base + max(1, cpu)   ──▶   base  1  cpu  max  +
 //! ```
 
-use super::operation::{COMPARISON, FUNCTIONS, OPERATORS, Operation};
+use super::operation::{COMPARISON, FUNCTIONS, OPERATORS, Operation, UNIFORM};
 use super::{Expression, ExpressionError, Instruction};
 
 /// The longest expression, in bytes.
@@ -15,7 +15,7 @@ pub(super) const MAX_DEPTH: usize = 64;
 type Parsed<T> = Result<T, ExpressionError>;
 
 /// Parses an expression, up to its first error.
-pub(super) fn parse(source: &str) -> Parsed<Expression> {
+pub(super) fn parse(source: &str, may_draw: bool) -> Parsed<Expression> {
     let length = source.len();
     if length > MAX_LENGTH {
         return error_at(
@@ -37,6 +37,7 @@ pub(super) fn parse(source: &str) -> Parsed<Expression> {
     let mut parser = Parser {
         rest: source.trim_start(),
         depth: 0,
+        may_draw,
         parsed,
     };
     parser.operations(COMPARISON)?;
@@ -61,6 +62,8 @@ struct Parser<'s> {
     rest: &'s str,
     /// How many parentheses are open.
     depth: usize,
+    /// Whether `uniform` is allowed.
+    may_draw: bool,
     parsed: Expression,
 }
 
@@ -138,7 +141,7 @@ impl<'s> Parser<'s> {
             "" => return error_at(offset, format!("the expression ends {NEEDED}")),
             "(" => self.enclosed(offset, None)?,
             _ if is_name(token) && self.rest.starts_with('(') => {
-                let operation = function(token, offset)?;
+                let operation = function(token, offset, self.may_draw)?;
                 let opening = self.offset();
                 self.skip("(");
                 self.enclosed(opening, Some((token, operation)))?;
@@ -198,9 +201,15 @@ impl<'s> Parser<'s> {
         let Some((name, operation)) = function else {
             return Ok(());
         };
+        let mut operands = count;
+        if matches!(operation, Operation::Uniform) {
+            let draw = Instruction::Draw(self.parsed.draws());
+            self.parsed.instructions.push(draw);
+            operands += 1;
+        }
         self.parsed
             .instructions
-            .push(Instruction::Apply(operation, count));
+            .push(Instruction::Apply(operation, operands));
         let wanted = operation.takes_other_than(count);
         wanted.map_or(Ok(()), |wanted| {
             error_at(opening, format!("`{name}` takes {wanted}, found {count}"))
@@ -296,11 +305,18 @@ fn hint_for(unexpected: &str) -> &'static str {
     }
 }
 
-fn function(name: &str, offset: usize) -> Parsed<Operation> {
+fn function(name: &str, offset: usize, may_draw: bool) -> Parsed<Operation> {
+    if name == UNIFORM {
+        if !may_draw {
+            return error_at(offset, "only the `credits` of jobs can call `uniform`");
+        }
+        return Ok(Operation::Uniform);
+    }
     if let Some((_, operation)) = FUNCTIONS.iter().find(|(known, _)| *known == name) {
         return Ok(*operation);
     }
-    let names: Vec<&str> = FUNCTIONS.iter().map(|(known, _)| *known).collect();
+    let names = FUNCTIONS.iter().map(|(known, _)| *known);
+    let names: Vec<&str> = names.chain(may_draw.then_some(UNIFORM)).collect();
     let edits = names.iter().map(|known| {
         (
             strsim::damerau_levenshtein(&name.to_lowercase(), known),

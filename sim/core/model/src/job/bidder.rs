@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use super::scoring::{Class, amounts};
-use super::{FREE, JOB_WORTH, JobRef, Kind, Loss, Rule, Scoring, Worth};
+use super::{FREE, JOB_FACTS, JobRef, Kind, Loss, Rule, Scoring};
 use crate::bidder::Position;
-use crate::random::{Purpose, draw, unit};
+use crate::random::{Purpose, combine, draw, unit};
 use crate::{
     Attributes, Bid, ContainerId, Credits, Demand, Expression, FreeCapacity, HeldUnits, RequestId,
     Tender, WHOLE, free_share,
@@ -242,6 +242,22 @@ impl Bidder {
         ))
     }
 
+    /// The number in [0, 1) for the `uniform` at this position in the formula. It is the same
+    /// whenever this node bids on this job.
+    fn private_draw(&self, job: JobRef, position: usize) -> f64 {
+        if job == JobRef::ANY {
+            return 0.5;
+        }
+        let seed = self.scoring.seed;
+        let bits = draw(
+            seed,
+            Purpose::PrivateValues,
+            job.id.into(),
+            self.id.0.into(),
+        );
+        unit(combine(bits, position as u64))
+    }
+
     /// The sum over tasks of their credits, or of what `bid` makes of these.
     fn evaluate(
         &self,
@@ -254,6 +270,7 @@ impl Bidder {
     ) -> Option<f64> {
         let resources = &self.scoring.resources;
         let node = self.attributes.as_ref();
+        let distance = self.scoring.distance(job, self.id);
         let value = |name: &str, task: usize| match name.strip_prefix(FREE) {
             Some(free) => {
                 let resource = resources
@@ -261,10 +278,7 @@ impl Bidder {
                     .position(|resource| *resource.name == *free)?;
                 Some(capacity.amount(resource) as f64 / WHOLE as f64)
             }
-            None if name == JOB_WORTH => match job.worth {
-                Some(worth) => Some(worth.to_f64()),
-                None => kind.worth.map(Worth::mean),
-            },
+            None if JOB_FACTS.contains(&name) => job.fact(name, kind, distance),
             None => kind.request.nodes[task].variable(name, node, resources, &kind.demands[task]),
         };
         let of_task = |task: usize| {
@@ -273,7 +287,11 @@ impl Bidder {
             } else {
                 kind.base(node, RequestId::at(task))?
             };
-            let credits = credits.evaluate_with(base, |name| value(name, task))?;
+            let credits = credits.evaluate_with_draws(
+                base,
+                |name| value(name, task),
+                |position| self.private_draw(job, position),
+            )?;
             match bid {
                 Some(Bid::Formula(bid)) => bid.evaluate_with(base, |name| match name {
                     Tender::CREDITS => Some(credits),
@@ -285,7 +303,8 @@ impl Bidder {
                         attributes: &self.attributes,
                         free: capacity,
                     };
-                    bidders.bid_on_task(node, (job, kind, task), credits)
+                    let distances = self.scoring.distances.as_ref();
+                    bidders.bid_on_task(node, (job, kind, task), credits, distances)
                 }
                 _ => Some(credits),
             }

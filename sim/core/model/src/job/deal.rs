@@ -14,7 +14,7 @@
 //! use huddle_model::job::{Deal, JobRef, Offer};
 //! use huddle_model::{ContainerId, Credits};
 //!
-//! let job = JobRef { id: 0, worth: Some(Credits::rounded(10.0)) };
+//! let job = JobRef { id: 0, worth: Some(Credits::rounded(10.0)), ..JobRef::ANY };
 //! let asks = |node, cost: f64| Offer::new(ContainerId(node), Credits::rounded(-cost));
 //! let offers = [asks(1, 4.0), asks(0, 7.0)].into_iter().collect();
 //! let deal = Deal::for_one_task(job, Payment::Vcg, offers, |_| Credits::rounded(-4.0)).unwrap();

@@ -30,6 +30,8 @@ pub struct Kind {
     pub demands: Vec<Demand>,
     /// How long its jobs run; `None` for as long as the workload says.
     pub lifetime: Option<Distribution>,
+    /// How long its jobs wait for their first start; `None` for as long as the workload says.
+    pub patience: Option<Distribution>,
     /// How many jobs arrive together each time the kind is sampled; at least 1.
     pub replicas: u32,
     /// Nodes that run one of its first jobs each when the run starts.
@@ -109,6 +111,7 @@ impl Kind {
             conditions: Vec::new(),
             demands: vec![demand.into_iter().collect()],
             lifetime: None,
+            patience: None,
             replicas: 1,
             running: Vec::new(),
             relations: Vec::new(),

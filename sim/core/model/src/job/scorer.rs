@@ -134,8 +134,7 @@ impl Scorer {
             let worth = preferences.iter().map(|nodes| nodes[node].to_bits());
             let bidder = &self.bidders[node];
             let others = match &self.scoring.rule {
-                Rule::Random => vec![node as u64],
-                _ if self.scoring.bidders().is_some() => vec![node as u64],
+                _ if self.scoring.varies_by_node() => vec![node as u64],
                 Rule::Formula(formula) => self.inputs(formula, bidder.attributes()),
                 Rule::Spread | Rule::LeastAllocated | Rule::MostAllocated => {
                     bidder.amounts().to_vec()

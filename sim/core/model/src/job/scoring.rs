@@ -4,10 +4,16 @@ use std::sync::Arc;
 
 use super::affinity::TieBreak;
 use super::rule::{Allocated, Fragments, Valuer, fragments, learned};
-use super::{Auctioneer, JOB_WORTH, JobRef, Kind, Rule, WhenFull};
+use super::{
+    Auctioneer, Distance, Distances, JOB_HOPS, JOB_LATENCY, JOB_LIFETIME, JOB_WORTH, JobRef, Kind,
+    Rule, WhenFull,
+};
 use crate::bidder::Bidders;
 use crate::bidding::{Bidding, Payment};
-use crate::{AttributesRef, Bid, Demand, Expression, FreeCapacity, Resource, UNLIMITED};
+use crate::time::Nanos;
+use crate::{
+    AttributesRef, Bid, ContainerId, Demand, Expression, FreeCapacity, Resource, UNLIMITED,
+};
 
 /// The jobs that a cluster expects, without their number, times or order.
 pub struct Mix<'a> {
@@ -29,8 +35,9 @@ pub struct Scoring {
     /// What nodes bid instead of the credits of a formula.
     pub(super) bid: Option<Bid>,
     payment: Payment,
-    /// Whether a formula reads the worth of a job, or bidders may.
-    reads_worth: bool,
+    reads: Reads,
+    /// `None` unless a formula or a bidder can read them.
+    pub(super) distances: Option<Arc<Distances>>,
     pub(super) resources: Vec<Resource>,
     pub(super) seed: u64,
     /// The largest amount of each resource on any node.
@@ -40,6 +47,26 @@ pub struct Scoring {
     pub(super) allocated: Option<Allocated>,
     /// The tasks for which the rule values free capacity.
     pub(super) expected: Vec<ExpectedTask>,
+}
+
+/// What formulas read that differs between the jobs of a kind.
+#[derive(Clone, Copy, Default)]
+struct Reads {
+    /// Also if bidders may read it.
+    worth: bool,
+    lifetime: bool,
+    distance: bool,
+    draws: bool,
+}
+
+impl Reads {
+    fn add(&mut self, formula: Option<&Expression>) {
+        let Some(formula) = formula else { return };
+        self.worth |= formula.reads(JOB_WORTH);
+        self.lifetime |= formula.reads(JOB_LIFETIME);
+        self.distance |= formula.reads(JOB_HOPS) || formula.reads(JOB_LATENCY);
+        self.draws |= formula.draws() > 0;
+    }
 }
 
 /// A task that is likely to come. Capacity for it is worth something only where it may run.
@@ -108,11 +135,15 @@ impl Scoring {
             task,
         });
 
+        let mut reads = Reads::default();
+        reads.add(mix.rule.formula());
+
         Self {
             rule: mix.rule.clone(),
             bid: None,
             payment: Payment::None,
-            reads_worth: mix.rule.formula().is_some_and(reads_worth),
+            reads,
+            distances: None,
             resources: mix.resources.to_vec(),
             seed,
             largest,
@@ -126,11 +157,32 @@ impl Scoring {
     /// The same with the `bid` and the `payment` of a run.
     #[must_use]
     pub fn with_bidding(mut self, bidding: &Bidding) -> Self {
-        self.reads_worth |=
-            bidding.formula().is_some_and(reads_worth) || bidding.bidders().is_some();
+        self.reads.add(bidding.formula());
+        self.reads.worth |= bidding.bidders().is_some();
         self.bid.clone_from(&bidding.bid);
         self.payment = bidding.payment;
         self
+    }
+
+    /// The same with the distances between nodes. They are made only if the rule or the
+    /// [bidding](Self::with_bidding) can read them.
+    #[must_use]
+    pub fn with_distances(mut self, make: impl FnOnce() -> Distances) -> Self {
+        if self.reads.distance || self.bidders().is_some() {
+            self.distances = Some(Arc::new(make()));
+        }
+        self
+    }
+
+    /// How far a node is from the entry of a job, if a formula reads that and a path leads there.
+    pub(super) fn distance(&self, job: JobRef, node: ContainerId) -> Option<Distance> {
+        if !self.reads.distance {
+            return None;
+        }
+        if job == JobRef::ANY {
+            return Some(Distance::TYPICAL);
+        }
+        self.distances.as_ref()?.between(job.entry, node)
     }
 
     /// What nodes pay for their tasks.
@@ -159,12 +211,26 @@ impl Scoring {
 
     /// Whether bids depend on the job, and not only on its kind and on what is free.
     pub fn varies_by_job(&self) -> bool {
-        matches!(self.rule, Rule::Random) || self.reads_worth
+        self.varies_by_node() || self.reads.worth || self.reads.lifetime
+    }
+
+    /// Whether nodes with the same attributes and free capacity can bid differently on one job.
+    pub(super) fn varies_by_node(&self) -> bool {
+        matches!(self.rule, Rule::Random)
+            || self.reads.distance
+            || self.reads.draws
+            || self.bidders().is_some()
+    }
+
+    /// The bytes for the entry and the lifetime of a job in a message, if a formula reads them.
+    pub fn bytes_of_facts(&self) -> usize {
+        usize::from(self.reads.distance) * size_of::<ContainerId>()
+            + usize::from(self.reads.lifetime) * size_of::<Nanos>()
     }
 
     /// Whether messages about a job must carry its worth.
     pub fn needs_worth(&self) -> bool {
-        self.is_market() || self.reads_worth
+        self.is_market() || self.reads.worth
     }
 
     /// The rule by which nodes bid.
@@ -204,10 +270,6 @@ impl Scoring {
         }
         class
     }
-}
-
-fn reads_worth(formula: &Expression) -> bool {
-    formula.attributes().iter().any(|name| name == JOB_WORTH)
 }
 
 /// What a node has of each resource, in millionths.

@@ -5,9 +5,6 @@ use serde::{Deserialize, Serialize};
 use crate::Credits;
 use crate::random::{exponential, standard_normal, uniform_integer, unit};
 
-/// The name by which a formula reads the worth of a job.
-pub const JOB_WORTH: &str = "job.worth";
-
 /// The distribution of the worth of the jobs of a kind, in credits.
 #[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
 pub enum Worth {
@@ -52,27 +49,5 @@ impl Worth {
             Self::Exponential { mean } => mean * exponential(bits),
         };
         Credits::rounded(worth).clamp(Credits::ZERO, Credits::LIMIT)
-    }
-}
-
-/// What a bid can depend on that the kind of a job does not say.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct JobRef {
-    /// Its number.
-    pub id: u32,
-    /// The most that its owner pays; `None` if it accepts any bid.
-    pub worth: Option<Credits>,
-}
-
-impl JobRef {
-    /// Stands for any job of a kind. Formulas read the mean worth of that kind, and no bidder is asked.
-    pub const ANY: Self = Self {
-        id: u32::MAX,
-        worth: None,
-    };
-
-    /// Whether its owner accepts bids of this sum. A worth of 10 is a reserve of −10.
-    pub fn accepts(self, bid: Credits) -> bool {
-        self.worth.is_none_or(|worth| bid + worth >= Credits::ZERO)
     }
 }

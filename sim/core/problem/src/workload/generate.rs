@@ -17,6 +17,7 @@ enum Of {
     /// The home of a group.
     Home,
     Worth,
+    Patience,
 }
 
 /// One of some nodes, or of all nodes if none are given.
@@ -135,6 +136,8 @@ pub(super) fn jobs(workload: &Workload, container: &Container, seed: u64) -> Vec
             };
             let entry = if runs_there {
                 kind.running[copy as usize]
+            } else if let Some(entry) = listed.entry {
+                entry
             } else {
                 // Copies arrive at one node.
                 let bits = random(number & u64::from(u32::MAX), Of::Entry);
@@ -143,6 +146,13 @@ pub(super) fn jobs(workload: &Workload, container: &Container, seed: u64) -> Vec
             let worth = listed
                 .worth
                 .or_else(|| Some(kind.worth?.sample(random(number, Of::Worth))));
+            let patience = listed.patience.or_else(|| {
+                let distribution = kind.patience.or(workload.patience)?;
+                Some(sample_distribution(
+                    &distribution,
+                    random(number, Of::Patience),
+                ))
+            });
             let Listed {
                 kind,
                 runs,
@@ -156,6 +166,7 @@ pub(super) fn jobs(workload: &Workload, container: &Container, seed: u64) -> Vec
                     runs: runs.or_else(sampled),
                     estimate,
                     worth,
+                    patience: patience.filter(|_| !runs_there),
                     entry,
                     kind,
                 },
@@ -212,10 +223,7 @@ impl<'w> Kinds<'w> {
                 };
                 Some(Listed {
                     kind,
-                    arrives: 0,
-                    runs: None,
-                    estimate: None,
-                    worth: None,
+                    ..Listed::default()
                 })
             }
             Source::Listed(jobs) => jobs.get(number as usize).copied(),
@@ -320,10 +328,7 @@ mod tests {
         let mut workload = workload(&[1.0, 1.0, 1.0]);
         workload.source = Source::Shuffled(vec![Listed {
             kind: 2,
-            arrives: 0,
-            runs: None,
-            estimate: None,
-            worth: None,
+            ..Listed::default()
         }]);
         workload.until.requested = Some((0, 1_300_000));
         assert_eq!(workload.jobs(&container(2), 1).len(), 8);
@@ -334,10 +339,7 @@ mod tests {
         let mut workload = workload(&[1.0; 5]);
         let listed = |kind| Listed {
             kind,
-            arrives: 0,
-            runs: None,
-            estimate: None,
-            worth: None,
+            ..Listed::default()
         };
         workload.source = Source::Shuffled((0..5).map(listed).collect());
         workload.until.jobs = Some(10);

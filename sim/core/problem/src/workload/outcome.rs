@@ -34,6 +34,10 @@ named! {
         Lost = "lost",
         /// The best bids asked for more than it is worth.
         TooExpensive = "refused: too expensive",
+        /// No answer to its announcements or to its award has arrived before the deadline.
+        NoAnswer = "refused: no answer",
+        /// Its patience ended before it had started.
+        Abandoned = "abandoned",
     }
 }
 
@@ -42,7 +46,11 @@ impl JobState {
     pub const fn is_refused(self) -> bool {
         matches!(
             self,
-            Self::NoCapacity | Self::TooLarge | Self::EntryDown | Self::TooExpensive
+            Self::NoCapacity
+                | Self::TooLarge
+                | Self::EntryDown
+                | Self::TooExpensive
+                | Self::NoAnswer
         )
     }
 
@@ -50,7 +58,13 @@ impl JobState {
     pub const fn has_no_place(self) -> bool {
         matches!(
             self,
-            Self::Waiting | Self::Lost | Self::NoCapacity | Self::TooLarge | Self::TooExpensive
+            Self::Waiting
+                | Self::Lost
+                | Self::NoCapacity
+                | Self::TooLarge
+                | Self::TooExpensive
+                | Self::NoAnswer
+                | Self::Abandoned
         )
     }
 }
@@ -67,7 +81,7 @@ pub struct JobRecord {
     /// The sequence number of that start, which orders starts at the same simulated time. If the
     /// job ended at that same time, the range also covers the jobs that started before it ended.
     pub turns: std::ops::Range<u32>,
-    /// When it finished or was refused.
+    /// When it finished, was refused or was abandoned.
     pub ended: Option<Nanos>,
     /// Where each task ran; empty if it never did.
     pub places: Vec<Place>,
@@ -76,6 +90,8 @@ pub struct JobRecord {
     /// In a market, the deal for these places. Without any, the deal that was too expensive in the
     /// last attempt, if one was.
     pub deal: Option<Arc<Deal>>,
+    /// How many nodes had their bids in time in its last auction; `None` if no node has closed one.
+    pub bids_received: Option<u32>,
 }
 
 impl JobRecord {
@@ -253,6 +269,9 @@ pub struct JobsOutcome {
     /// The auctions of up to [`JobsOutcome::MAX_AUCTIONS`] jobs, evenly over all that arrive, if
     /// nodes hold auctions.
     pub auctions: Vec<Auction>,
+    /// By job, the nodes that missed the deadline of its last auction, if any did: their bids were
+    /// late or lost, or they heard of it too late.
+    pub late_bidders: BTreeMap<u32, Vec<ContainerId>>,
     /// For each kind, why no node took its jobs; `None` if all of them ran. It is what is wrong at
     /// the end, or what was wrong when one of them was refused.
     pub refusals: Vec<Option<Refusal>>,

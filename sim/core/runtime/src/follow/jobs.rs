@@ -30,6 +30,8 @@ pub struct JobsSnapshot {
     pub deals: Vec<(Nanos, Arc<Deal>)>,
     /// Jobs that lost a node and found no other.
     pub lost: u64,
+    /// Jobs whose patience ended before they had started.
+    pub abandoned: u64,
     /// Messages sent.
     pub messages: u64,
     /// What jobs hold on each node, by resource, in millionths.

@@ -23,8 +23,10 @@ impl EndRule for NoChange {
         run.has_work_left()
     }
 
+    /// A job that waits with a patience is sure to change once more.
     fn changed_at(&self, run: &Standing) -> Nanos {
-        run.activity.last_change.map_or(0, |(at, _)| at)
+        let changed = run.activity.last_change.map(|(at, _)| at);
+        changed.max(run.last_abandonment).unwrap_or(0)
     }
 
     /// Fruitless retries do not count.

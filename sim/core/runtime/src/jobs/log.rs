@@ -114,7 +114,10 @@ impl JobLog {
                 entry,
                 Entry::Reported(
                     _,
-                    JobEvent::Started(_) | JobEvent::Refused | JobEvent::Finished
+                    JobEvent::Started(_)
+                        | JobEvent::Refused
+                        | JobEvent::Abandoned
+                        | JobEvent::Finished
                 )
             );
             self.show(PausePoint::Between, at, control);
@@ -151,7 +154,10 @@ impl JobLog {
             Entry::Submitted(id, job) => self.tracker.submitted(id as usize, job, now),
             Entry::Unheard(job) => self.tracker.unheard(job as usize, now),
             Entry::Reported(job, event) => {
-                let is_decided = matches!(event, JobEvent::Started(_) | JobEvent::Refused);
+                let is_decided = matches!(
+                    event,
+                    JobEvent::Started(_) | JobEvent::Refused | JobEvent::Abandoned
+                );
                 if is_decided {
                     self.links.count_until(now);
                 }
@@ -209,6 +215,11 @@ impl JobLog {
     /// Whether any job has no place.
     pub fn has_waiting_jobs(&self) -> bool {
         self.tracker.load.waiting > 0
+    }
+
+    /// When the patience of the last waiting job ends, if any has one.
+    pub fn last_abandonment(&self) -> Option<Nanos> {
+        self.tracker.last_abandonment()
     }
 
     /// Whether every job so far is over, and all capacity is given back.

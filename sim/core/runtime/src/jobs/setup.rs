@@ -73,6 +73,6 @@ impl<'a> JobSetup<'a> {
     /// The resources that jobs need, and the scenario's rule for what a job is worth to a node.
     pub fn scoring(&self) -> Arc<Scoring> {
         self.workload
-            .scoring(self.kinds, self.container, &self.plan.bidding, self.seed)
+            .scoring(self.kinds, self.container, self.plan, self.seed)
     }
 }

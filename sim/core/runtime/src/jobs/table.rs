@@ -26,6 +26,8 @@ pub struct JobTable {
     running_by_node: FxHashMap<ContainerId, Vec<Arc<JobSpec>>>,
     /// The jobs whose auctions are recorded.
     pub traced: Traced,
+    /// Whether nodes are told how long jobs run.
+    tells_lifetimes: bool,
     next_id: AtomicU32,
 }
 
@@ -55,6 +57,7 @@ impl JobTable {
             running: Vec::new(),
             running_by_node: FxHashMap::default(),
             traced: Traced::new(listed.len(), traced),
+            tells_lifetimes: workload.tells_lifetimes(&plan.bidding),
             next_id: AtomicU32::new(listed.len() as u32),
             listed: listed.into(),
         };
@@ -62,7 +65,7 @@ impl JobTable {
             return table;
         }
 
-        let scorer = workload.scorer(container, &plan.bidding, seed);
+        let scorer = workload.scorer(container, plan, seed);
         let workload = workload.with_counts();
         let placements: Vec<_> = initial_placements(&workload, &table.listed, container, &scorer)
             .filter(|(_, place)| is_present(place.node))
@@ -75,6 +78,7 @@ impl JobTable {
             let attributes = container.shared_attributes(place.node);
             let spec = Arc::new(JobSpec {
                 running: Some(Running { place, attributes }),
+                start_by: None,
                 ..Arc::unwrap_or_clone(table.spec(id, job))
             });
             for node in told {
@@ -101,6 +105,8 @@ impl JobTable {
             kind_id: job.kind,
             estimate: job.estimate,
             worth: job.worth,
+            lifetime: job.runs.filter(|_| self.tells_lifetimes),
+            start_by: job.start_by(),
             entry: job.entry,
             home: self.home(job),
             ends,

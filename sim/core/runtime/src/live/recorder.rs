@@ -111,6 +111,7 @@ impl<'a, S: Protocol> Recorder<'a, S> {
                 activity: status.activity,
                 traffic,
                 has_waiting_jobs: self.observers.has_waiting_jobs(),
+                last_abandonment: self.observers.last_abandonment(),
             };
             // Nodes can lag behind the clock, so the run has only come as far as their last step.
             let reached = if now >= until.time { now } else { status.at };
@@ -155,6 +156,7 @@ impl<'a, S: Protocol> Recorder<'a, S> {
             activity: status.activity,
             traffic: status.traffic,
             has_waiting_jobs: self.observers.has_waiting_jobs(),
+            last_abandonment: self.observers.last_abandonment(),
         };
         let (at, traffic) = match ending {
             Ending::Quiescent => self.quiescence.end(&standing, status.pending > 0),

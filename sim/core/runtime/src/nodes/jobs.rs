@@ -385,7 +385,10 @@ impl<S: Protocol> NodeEffects<'_, S> {
             match &event {
                 JobEvent::Deal(deal) => bidders.expect(job, deal),
                 JobEvent::Started(places) => bidders.award(job, places),
-                JobEvent::NoDeal(_) | JobEvent::Refused | JobEvent::Finished => {
+                JobEvent::NoDeal(_)
+                | JobEvent::Refused
+                | JobEvent::Abandoned
+                | JobEvent::Finished => {
                     bidders.award(job, &[]);
                 }
                 _ => {}

@@ -277,6 +277,7 @@ impl Engine<'_> {
             activity: self.activity,
             traffic: self.traffic,
             has_waiting_jobs: self.observers.has_waiting_jobs(),
+            last_abandonment: self.observers.last_abandonment(),
         }
     }
 

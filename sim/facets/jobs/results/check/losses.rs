@@ -2,8 +2,8 @@
 
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
-use huddle_problem::workload::Job;
 use huddle_problem::workload::outcome::{Execution, JobState};
+use huddle_problem::workload::{Job, Place};
 use itertools::Itertools;
 
 use super::{Checker, ms};
@@ -46,6 +46,10 @@ impl Checker<'_> {
                 ))
             };
             let Job { entry, arrives, .. } = record.job;
+            if record.job.patience.is_some() && self.may_have_started_unheard(executions.get(&job))
+            {
+                continue;
+            }
             let mut losses = waits.get(&job).cloned().unwrap_or_default();
             match record.state {
                 JobState::Lost => losses.extend(
@@ -104,6 +108,18 @@ impl Checker<'_> {
             }
         }
         Status::Holds
+    }
+
+    /// Whether a fault may have kept the news of a job's first start from those that look after it.
+    /// They must not start it once its patience has ended.
+    fn may_have_started_unheard(&self, executions: Option<&Vec<&Execution>>) -> bool {
+        let first = executions.into_iter().flatten().min_by_key(|it| it.started);
+        first.is_some_and(|it| {
+            let heard = it.started.saturating_add(self.network.moment);
+            let is_lossy = self.has_unreliable_links();
+            let fails_soon = |place: &Place| self.network.fails_soon(place.node, it.started);
+            !self.network.is_settled(heard) || is_lossy && it.places.iter().any(fails_soon)
+        })
     }
 
     /// Whether most servers of a control plane have stopped until a moment, and do not return with

@@ -85,6 +85,10 @@ impl<'a> Checker<'a> {
                 status = Status::NotChecked(
                     "a job waits, and a node with free capacity may be beyond its widest search",
                 );
+            } else if self.run.protocol.deadline.is_some() {
+                status = Status::NotChecked(
+                    "a job waits beside free capacity, possibly because bids missed the deadline",
+                );
             } else if self.has_unreliable_links() {
                 status = Status::NotChecked(
                     "a job waits beside free capacity, possibly because messages were lost or late",

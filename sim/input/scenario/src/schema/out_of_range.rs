@@ -10,7 +10,9 @@ use huddle_problem::model::{
 };
 use huddle_problem::plan::Plan;
 use huddle_problem::plan::faults::{ChurnKind, Fault, Faults};
-use huddle_problem::workload::{FREE, JOB_WORTH, Kind, Rule, Workload, Worth};
+use huddle_problem::workload::{
+    Distance, FREE, JOB_FACTS, JOB_HOPS, JOB_LATENCY, JobRef, Kind, Rule, Workload,
+};
 
 use super::prelude::*;
 
@@ -165,14 +167,27 @@ pub fn check_jobs(
     let Rule::Formula(formula) = &workload.rule else {
         return;
     };
-    let tasks = workload
-        .kinds
-        .iter()
-        .flat_map(|kind| kind.request.ids().map(move |task| (kind, task)));
+    let tasks = (0..)
+        .zip(&workload.kinds)
+        .flat_map(|(position, kind)| kind.request.ids().map(move |task| (position, kind, task)));
+    let listed: BTreeSet<_> = workload.listed().iter().map(|job| job.entry).collect();
+    let may_be_entry = |kind: u32, node: ContainerId| match workload.entries.get(&kind) {
+        Some(entries) if !entries.is_empty() => entries.contains(&node),
+        _ => listed.is_empty() || listed.contains(&None) || listed.contains(&Some(node)),
+    };
+    let reads_distance = |it: &Expression| it.reads(JOB_HOPS) || it.reads(JOB_LATENCY);
+    let reads_distance = reads_distance(formula) || bid.is_some_and(reads_distance);
     let pairs = tasks.flat_map(|task| container.nodes().map(move |node| (task, node)));
-    for ((kind, task), node) in pairs.take(MAX_JOB_BIDS) {
-        let when =
-            |bid| when_out_of_range(formula, bid, workload, kind, task, container.host(node));
+    for ((position, kind, task), node) in pairs.take(MAX_JOB_BIDS) {
+        let host = container.host(node);
+        let is_entry = reads_distance && may_be_entry(position, node);
+        let when = |bid| {
+            let at =
+                |distance| when_out_of_range(formula, bid, workload, kind, task, (host, distance));
+            // A formula that divides by the distance has no value at the entry itself.
+            let at_entry = || at(Distance::default()).and(Some(", if the job arrives there,"));
+            at(Distance::TYPICAL).or_else(|| is_entry.then(at_entry)?)
+        };
         let pair = || describe(&kind.name, container, node);
         if let Some(when) = when(None) {
             return refuse(at, &format!("{}{when}", pair()));
@@ -191,7 +206,7 @@ fn when_out_of_range(
     workload: &Workload,
     kind: &Kind,
     task: RequestId,
-    node: Host,
+    (node, distance): (Host, Distance),
 ) -> Option<&'static str> {
     let resources = &workload.resources;
     let wanted = &kind.request.nodes[task.index()];
@@ -210,7 +225,7 @@ fn when_out_of_range(
                 let position = resources.iter().position(|it| *it.name == *name)?;
                 Some(free[position] as f64 / WHOLE as f64)
             }
-            None if name == JOB_WORTH => kind.worth.map(Worth::mean),
+            None if JOB_FACTS.contains(&name) => JobRef::ANY.fact(name, kind, Some(distance)),
             None => wanted.variable(name, node.attributes, resources, demand),
         };
         let mut credits = formula.evaluate_with(base, value);

@@ -356,8 +356,16 @@ impl<'a> Cursor<'a> {
     /// The value as a formula. Diagnostics point into it, if it is written on one line without
     /// escapes.
     pub fn formula(&self) -> Option<Expression> {
+        self.formula_by(Expression::parse)
+    }
+
+    /// The same with another parser.
+    pub fn formula_by(
+        &self,
+        parse: fn(&str) -> Result<Expression, huddle_problem::model::ExpressionError>,
+    ) -> Option<Expression> {
         let text = self.text()?;
-        let refused = Expression::parse(text).map_err(|error| {
+        let refused = parse(text).map_err(|error| {
             let columns = error
                 .offset
                 .and_then(|offset| self.context.columns_to(self.mark, text, offset));

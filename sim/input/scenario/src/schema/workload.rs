@@ -53,6 +53,9 @@ pub const WORKLOAD: Reader<Workload> = reader! {
         arrivals = ARRIVALS.such_as(&["{rate: 100}"]) => read_arrivals,
         /// the default run time of jobs; unlimited by default
         lifetime = Distribution::FORM.such_as(&["{exponential: {mean: 10min}}"]),
+        /// the longest wait of a job for its first start, after which it is abandoned; unlimited by
+        /// default
+        patience = Distribution::FORM.such_as(&["30s"]) => read_patience,
         /// the default worth of jobs. Without one, a job in a market accepts any bid
         "worth" = Worth::FORM.such_as(&["{uniform: [5, 15]}"]),
         /// when arrivals end; the first limit reached applies
@@ -191,10 +194,7 @@ fn read_jobs(at: &Cursor) -> Option<Workload> {
     } else if order.is_some() {
         let once = |kind| Listed {
             kind,
-            arrives: 0,
-            runs: None,
-            estimate: None,
-            worth: None,
+            ..Listed::default()
         };
         workload.source = ordered((0..workload.kinds.len() as u32).map(once).collect());
     }
@@ -214,6 +214,17 @@ fn read_jobs(at: &Cursor) -> Option<Workload> {
         at.refuse("the jobs have no arrival times", "arrivals: {rate: 100}");
     }
     Some(workload)
+}
+
+fn read_patience(at: &Cursor) -> Option<Distribution> {
+    let patience = Distribution::read(at)?;
+    if patience.mean() <= 0.0 {
+        return at.fail(
+            "a patience must be longer than 0",
+            "for jobs that never wait, use `when_full: refuse`",
+        );
+    }
+    Some(patience)
 }
 
 /// The time between two jobs.
@@ -397,9 +408,6 @@ pub fn read_rule(at: &Cursor, workload: &Workload) -> Option<Rule> {
         Some(rule) => return Some(rule),
         None => {}
     }
-    let formula = super::formula::read_number_or_formula(at)?;
-    for name in formula.attributes() {
-        super::formula::check_in_credits(at, name);
-    }
+    let formula = super::formula::read_credits_of_jobs(at)?;
     Some(Rule::Formula(Box::new(formula)))
 }

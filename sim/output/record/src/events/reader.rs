@@ -19,7 +19,7 @@ use parquet::data_type::{ByteArrayType, DataType, Int32Type, Int64Type};
 use parquet::errors::{ParquetError, Result};
 use parquet::file::reader::{FileReader, RowGroupReader, SerializedFileReader};
 
-use super::{EventFormat, HEADER};
+use super::{EventFormat, HEADER, READ_COLUMNS};
 use crate::FileError;
 use crate::file::{CsvReader, ReadError, if_present, read_file};
 use crate::parquet::check_seal;
@@ -35,7 +35,7 @@ const MAX_DICTIONARY_VALUES: u32 = 1024;
 const MAX_PAGE_VALUES: u32 = 1 << 24;
 
 /// The values of the column `kind`, the most frequent first.
-const KINDS: [&str; 16] = [
+const KINDS: [&str; 17] = [
     "sent",
     "delivered",
     "state_changed",
@@ -52,6 +52,7 @@ const KINDS: [&str; 16] = [
     "job_interrupted",
     "job_finished",
     "job_refused",
+    "job_abandoned",
 ];
 
 /// The columns of an event that are read back.
@@ -110,7 +111,8 @@ fn message_kind(name: &[u8]) -> Result<MessageKind, FileError> {
 
 fn read_csv(file: File, take: Receiver) -> Result<(), FileError> {
     let table = CsvReader::new(file)?;
-    if !table.header.iter().eq(HEADER.split(',')) {
+    let columns = table.header.len().max(READ_COLUMNS);
+    if !table.header.iter().eq(HEADER.split(',').take(columns)) {
         return Err(FileError::Header(HEADER));
     }
     table.for_each_row(|row| {

@@ -39,13 +39,15 @@ fn kind() -> impl Strategy<Value = EventKind> {
         (node(), any::<u32>()).prop_map(|(to, bytes)| EventKind::Sent {
             to,
             bytes,
-            kind: MessageKind::Bids
+            kind: MessageKind::Bids,
+            transmission: None
         }),
         (node(), any::<u32>(), any::<u32>()).prop_map(|(from, bytes, hops)| EventKind::Delivered {
             from,
             bytes,
             hops,
             topic: Topic::default(),
+            transmission: None
         }),
         any::<u64>().prop_map(|fingerprint| EventKind::StateChanged { fingerprint }),
     ]
@@ -82,6 +84,7 @@ fn many_events() -> Vec<Event> {
                     to: ContainerId((bits >> 8) as u32 % NODES),
                     bytes: 60,
                     kind: MessageKind::Bids,
+                    transmission: None,
                 },
             };
             Event {
@@ -195,12 +198,14 @@ fn the_table_as_csv_is_as_documented() {
             to: node,
             bytes: 60,
             kind: MessageKind::Bids,
+            transmission: None,
         },
         EventKind::Delivered {
             from: node,
             bytes: 60,
             hops: 7,
             topic,
+            transmission: None,
         },
         EventKind::StateChanged {
             fingerprint: u64::MAX,
@@ -306,22 +311,27 @@ fn every_kind_of_event_reads_back_with_its_name() {
             to: node,
             bytes: 5,
             kind: MessageKind::Bids,
+            transmission: None,
         },
         EventKind::Duplicated {
             to: node,
             bytes: 5,
             kind: MessageKind::Bids,
+            transmission: None,
         },
         EventKind::Lost {
             to: node,
             bytes: 5,
             kind: MessageKind::Bids,
+            transmission: None,
+            is_collision: false,
         },
         EventKind::Delivered {
             from: node,
             bytes: 6,
             hops: 7,
             topic: Topic::default(),
+            transmission: None,
         },
         EventKind::StateChanged { fingerprint: 8 },
         EventKind::Stopped,
@@ -333,6 +343,7 @@ fn every_kind_of_event_reads_back_with_its_name() {
         JobChange::Interrupted,
         JobChange::Finished,
         JobChange::Refused,
+        JobChange::Abandoned,
     ];
     let kinds = others
         .into_iter()
@@ -355,4 +366,16 @@ fn every_kind_of_event_reads_back_with_its_name() {
                 .collect::<Vec<_>>()
         );
     }
+}
+
+#[test]
+fn a_text_table_without_the_columns_of_transmissions_reads_back() {
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join(EventFormat::Csv.file_name());
+    let header = "time_ns,node,kind,peer,request,credits,version,bytes,hops,fingerprint";
+    let table = format!("{header},message\n1,0,bid,,2,5.25,3,,,,\n");
+    fs::write(&path, table).unwrap();
+    assert_eq!(read(folder.path()).unwrap().total, 1);
+    fs::write(&path, format!("{header}\n")).unwrap();
+    assert!(read(folder.path()).is_err());
 }

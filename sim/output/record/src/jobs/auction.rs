@@ -19,6 +19,23 @@ pub struct AuctionRecord {
     pub winners: Vec<u32>,
     /// Its messages, by the time when they were sent.
     pub messages: Vec<AuctionMessageRecord>,
+    /// Who has met the deadline; left out if there is none, or if the job was placed again later.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub deadline: Option<DeadlineRecord>,
+    /// Whether its patience ended before it had started.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_abandoned: bool,
+}
+
+/// What became of the bids in the last auction of a job, which had a deadline.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct DeadlineRecord {
+    /// How long the auction was open at most, in milliseconds.
+    pub deadline_ms: f64,
+    /// How many nodes had their bids in time.
+    pub bids_received: u32,
+    /// The names of the nodes whose bids were late or lost, or that heard of the auction too late.
+    pub late: Vec<String>,
 }
 
 /// A message between neighbours.

@@ -127,7 +127,7 @@ pub struct Replay {
     pub stage: Stage,
     /// All jobs by time of arrival; empty if there are more than [`Replay::MAX_JOBS`].
     pub jobs: Vec<JobLine>,
-    /// For jobs that waited and were then refused or lost: when that happened, by their position.
+    /// For jobs that waited and were then refused, abandoned or lost: when that happened, by their position.
     pub refused_at: BTreeMap<usize, u64>,
     /// Copies that ran on after their job had started again elsewhere, each with the position of
     /// that job.

@@ -193,6 +193,8 @@ impl Driver {
             kind_id: submission.kind,
             estimate: None,
             worth: None,
+            lifetime: None,
+            start_by: None,
             entry: self.settings.local.id,
             home: self.settings.local.id,
             ends: Ends::Never,

@@ -23,7 +23,12 @@
 //! wait for their own neighbours. But a level only says how far the auction may go, not how far it
 //! does. So beyond [`EXPECTED_HOPS`], a node waits longer only for neighbours that say, when they are
 //! asked again, that their answer will follow.
+//!
+//! With a deadline, nobody waits for all answers: see [`deadline`].
 
+mod deadline;
+
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use huddle_model::event::MessageKind;
@@ -32,12 +37,13 @@ use huddle_model::time::{Nanos, SECOND};
 use itertools::Itertools;
 use smallvec::SmallVec;
 
-use super::bids::{Bids, Sampling, keep_best, own_bids};
+use super::bids::{Bidders, Bids, Sampling, keep_best, own_bids};
 
 use super::heartbeat::Neighbour;
 use super::packet::{Content, Route};
 use super::{
-    Alarm, AuctionId, Bid, ForMetrics, Job, Message, Node, Reliability, Ring, Rule, Step, Table,
+    Alarm, AuctionId, Bid, ForMetrics, Job, JobEvent, Message, Node, Reliability, Ring, Rule, Step,
+    Table,
 };
 
 /// For so long a node remembers an auction, unless it knows more about the network. An announcement
@@ -56,6 +62,8 @@ pub struct Auctions {
     is_gone: SmallVec<bool, 8>,
     /// Auctions with open questions, by the number of their timer. Only if nodes retransmit.
     asking: Table<u32, AuctionId>,
+    /// When auctions reach their half-time, or close if this node has opened them.
+    deadlines: BTreeSet<(Nanos, AuctionId)>,
 }
 
 /// An auction, as one node sees it.
@@ -78,7 +86,14 @@ struct Auction {
     /// neighbour has said since that its answer will follow.
     is_put_off: bool,
     bids: Bids,
-    /// Whether its holder has all answers.
+    bidders: ForMetrics<Bidders>,
+    /// When it closes; [`Nanos::MAX`] without a deadline.
+    closes: Nanos,
+    /// Whether this node has opened it.
+    is_own: bool,
+    /// With a deadline, whether it has neither an answer nor a bid of its own, but waits for some.
+    is_unanswered: bool,
+    /// Whether it is decided.
     is_over: bool,
     /// The route to the holder of the job, if this node has opened the auction for it.
     client: Option<Box<Route>>,
@@ -101,6 +116,7 @@ impl Auctions {
             all: Ring::default(),
             is_gone: SmallVec::from_elem(false, neighbours),
             asking: Table::default(),
+            deadlines: BTreeSet::new(),
         }
     }
 
@@ -116,7 +132,9 @@ impl Auctions {
 
     /// Forgets auctions that have ended, and are older than `memory`.
     pub fn forget(&mut self, now: Nanos, memory: Nanos) {
-        self.all.forget(now, memory, |auction| auction.waiting > 0);
+        // The timer that closes an auction may be late.
+        let is_open = |it: &Auction| it.waiting > 0 && (it.is_own || now < it.closes);
+        self.all.forget(now, memory, is_open);
     }
 }
 
@@ -127,6 +145,7 @@ impl Auction {
             auction: id,
             job: Arc::clone(&self.job),
             hops: self.level - 1,
+            closes: self.closes,
             is_repeated: ForMetrics(is_repeated),
         }
     }
@@ -136,8 +155,18 @@ impl Auction {
         Message::Answer {
             auction: id,
             hops: self.level,
-            bids: self.bids[..].into(),
+            bids: self.bidders.0.with(&self.bids).into(),
+            is_partial: self.waiting > 0 && self.parent.is_some(),
             is_repeated: ForMetrics(is_repeated),
+        }
+    }
+
+    /// What it has come to, for the holder for which this node has opened it.
+    fn result(&self) -> Content {
+        if self.is_unanswered {
+            Content::NoAnswer
+        } else {
+            Content::Bids(self.bidders.0.with(&self.bids))
         }
     }
 }
@@ -148,6 +177,7 @@ fn empty_answer(auction: AuctionId, hops: u8) -> Message {
         auction,
         hops,
         bids: Box::default(),
+        is_partial: false,
         is_repeated: ForMetrics(false),
     }
 }
@@ -155,7 +185,7 @@ fn empty_answer(auction: AuctionId, hops: u8) -> Message {
 impl Step<'_> {
     /// Begins an auction at the entry.
     pub(super) fn open(&mut self, id: AuctionId, job: Arc<Job>, reach: u8) {
-        let position = self.join(id, job);
+        let position = self.join(id, job, self.closing_time());
         self.ask(position, None, reach);
     }
 
@@ -163,23 +193,23 @@ impl Step<'_> {
     /// been lost.
     pub(super) fn open_for(&mut self, client: Route, id: AuctionId, job: Arc<Job>, reach: u8) {
         let known = self.node.auctions.all.position(&id);
-        let position = known.unwrap_or_else(|| self.join(id, job));
+        let position = known.unwrap_or_else(|| self.join(id, job, self.closing_time()));
         let (_, auction) = self.node.auctions.all.at(position);
         if known.is_none() {
             auction.client = Some(Box::new(client));
             self.ask(position, None, reach);
         } else if auction.is_over {
-            let bids = Content::Bids(auction.bids.to_vec());
+            let result = auction.result();
             let kind = MessageKind::Retransmission;
-            self.post_as(kind, id.by, Some(client), id.job, id.number, bids);
+            self.post_as(kind, id.by, Some(client), id.job, id.number, result);
         }
     }
 
     /// Takes part in an auction, with bids of its own. Returns its position among the auctions of
     /// the node.
-    fn join(&mut self, id: AuctionId, job: Arc<Job>) -> usize {
+    fn join(&mut self, id: AuctionId, job: Arc<Job>, closes: Nanos) -> usize {
         let held = self.net.is_reliable().then(|| self.node.held.get(&job.id));
-        let bids = match held.flatten().filter(|holding| holding.runs()) {
+        let mut bids = match held.flatten().filter(|holding| holding.runs()) {
             // Somebody believes that it does not run.
             Some(holding) => {
                 self.publish(holding.claim.clone());
@@ -188,6 +218,12 @@ impl Step<'_> {
             None if job.is_at_most_once() && self.now < self.node.abstains_until => Bids::new(),
             None => own_bids(self.net, self.node, &job, self.may_bid(id)),
         };
+        let mut bidders = Bidders::default();
+        bidders.add(&mut bids);
+        let has_deadline = closes < Nanos::MAX;
+        if has_deadline && !bidders.is_empty() {
+            self.effects.report(id.job, JobEvent::Answering(id.key()));
+        }
         let auctions = &mut self.node.auctions;
         let auction = Auction {
             job,
@@ -200,6 +236,10 @@ impl Step<'_> {
             patience: 0,
             is_put_off: false,
             bids,
+            is_unanswered: has_deadline && bidders.is_empty(),
+            bidders: ForMetrics(bidders),
+            closes,
+            is_own: false,
             is_over: false,
             client: None,
         };
@@ -223,6 +263,7 @@ impl Step<'_> {
         let (id, auction) = auctions.all.at(position);
         auction.level = level;
         auction.parent = parent;
+        auction.is_own = parent.is_none();
         auction.answered = None;
         auction.waiting = 0;
         auction.tries = 0;
@@ -247,6 +288,7 @@ impl Step<'_> {
             auctions.asking.insert(number, id);
             self.set_question(number, position);
         }
+        self.expect_deadline(position);
         self.answer_if_complete(position);
     }
 
@@ -295,7 +337,8 @@ impl Step<'_> {
             .all
             .position(&id)
             .map(|position| (position, auctions.all.at(position).1));
-        let Some((position, auction)) = found.filter(|(_, auction)| auction.waiting > 0) else {
+        let is_open = |auction: &Auction| auction.waiting > 0 && self.now < auction.closes;
+        let Some((position, auction)) = found.filter(|(_, auction)| is_open(auction)) else {
             auctions.asking.remove(&number);
             return;
         };
@@ -337,9 +380,22 @@ impl Step<'_> {
     }
 
     /// A neighbour asks for bids.
-    pub(super) fn announced(&mut self, from: u16, id: AuctionId, job: Arc<Job>, hops: u8) {
+    pub(super) fn announced(
+        &mut self,
+        from: u16,
+        id: AuctionId,
+        job: Arc<Job>,
+        hops: u8,
+        closes: Nanos,
+    ) {
         let known = self.node.auctions.all.position(&id);
-        let position = known.unwrap_or_else(|| self.join(id, job));
+        if self.now >= closes {
+            if known.is_none() {
+                self.effects.report(id.job, JobEvent::Answering(id.key()));
+            }
+            return;
+        }
+        let position = known.unwrap_or_else(|| self.join(id, job, closes));
         let (_, auction) = self.node.auctions.all.at(position);
         let link = &mut auction.links[usize::from(from)];
         link.level = link.level.max(hops + 2);
@@ -347,12 +403,19 @@ impl Step<'_> {
         if known.is_none() || hops > auction.level {
             let old = auction.parent.take().filter(|old| *old != from);
             if let Some(old) = old {
-                self.effects
-                    .send(old.into(), empty_answer(id, auction.level));
+                // The route with fewer hops may be too slow for a deadline.
+                let answer = match self.net.deadline {
+                    Some(_) => auction.answer(id, false),
+                    None => empty_answer(id, auction.level),
+                };
+                self.effects.send(old.into(), answer);
             }
             return self.ask(position, Some(from), hops);
         }
         if hops == auction.level && auction.parent == Some(from) {
+            if self.net.is_reliable() && self.now >= self.net.half_time(closes) {
+                return self.effects.send(from.into(), auction.answer(id, true));
+            }
             // A repeated question. The answer follows when it is complete. Losses on a long route
             // add up, and may take longer than the parent waits. So may a deep auction.
             let may_be_late = |it: Reliability| it.has_losses() || hops >= EXPECTED_HOPS;
@@ -393,19 +456,37 @@ impl Step<'_> {
     }
 
     /// A neighbour answers.
-    pub(super) fn collect(&mut self, from: u16, id: AuctionId, hops: u8, bids: Box<[Bid]>) {
+    pub(super) fn collect(
+        &mut self,
+        from: u16,
+        id: AuctionId,
+        hops: u8,
+        mut bids: Box<[Bid]>,
+        is_partial: bool,
+    ) {
         let Some(position) = self.node.auctions.all.position(&id) else {
             return;
         };
         let (_, auction) = self.node.auctions.all.at(position);
         let link = &mut auction.links[usize::from(from)];
-        if !link.is_asked || hops + 1 != auction.level {
+        // An answer to an earlier question is followed by another, but perhaps not in time.
+        let is_outdated = hops + 1 != auction.level;
+        if !link.is_asked
+            || is_outdated && self.net.deadline.is_none()
+            || self.now >= auction.closes
+        {
             return;
         }
-        link.is_asked = false;
-        auction.waiting -= 1;
+        auction.is_unanswered = false;
+        if is_partial || is_outdated {
+            link.is_waiting = true;
+        } else {
+            link.is_asked = false;
+            auction.waiting -= 1;
+        }
 
         if !bids.is_empty() {
+            auction.bidders.0.add(&mut bids);
             auction
                 .bids
                 .extend(bids.into_iter().map(|bid| bid.through(from)));
@@ -419,6 +500,7 @@ impl Step<'_> {
                 is_for_ties: id.number & AuctionId::RANDOM_TIES != 0,
             });
             keep_best(self.net, &mut auction.bids, &auction.job, sampling);
+            self.pass_on_after_half_time(position);
         }
         self.answer_if_complete(position);
     }
@@ -431,14 +513,28 @@ impl Step<'_> {
         if let Some(parent) = auction.parent.take() {
             auction.answered = Some(parent);
             self.effects.send(parent.into(), auction.answer(id, false));
-        } else if let Some(client) = auction.client.take() {
-            auction.is_over = true;
-            let bids = Content::Bids(auction.bids.to_vec());
-            self.post(id.by, Some(*client), id.job, id.number, bids);
-        } else if id.by == self.node.id && !std::mem::replace(&mut auction.is_over, true) {
+        } else if auction.is_own && !auction.is_over {
+            // Nobody is left to wait for, so a lack of bids is one of capacity.
+            auction.is_unanswered = false;
+            self.close(position);
+        }
+    }
+
+    /// Ends an auction that this node has opened, with the bids that it has.
+    fn close(&mut self, position: usize) {
+        let (id, auction) = self.node.auctions.all.at(position);
+        auction.is_over = true;
+        auction.waiting = 0;
+        if let Some(client) = auction.client.take() {
+            let result = auction.result();
+            self.post(id.by, Some(*client), id.job, id.number, result);
+        } else if auction.is_unanswered {
+            self.unanswered(id.job, id.number);
+        } else {
             let bids = std::mem::take(&mut auction.bids).into_vec();
+            let bidders = std::mem::take(&mut auction.bidders.0);
             let job = Arc::clone(&auction.job);
-            self.award(&job, id.number, bids);
+            self.award(&job, id.number, bids, &bidders);
         }
     }
 }

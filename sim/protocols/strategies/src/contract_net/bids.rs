@@ -40,6 +40,8 @@ pub struct Bid {
     pub labels: Option<Arc<Labels>>,
     /// What the links that the node owns have free.
     pub links: Option<Arc<Vec<LinkOffer>>>,
+    /// On the first bid of an answer from which some were dropped: all nodes that have bid.
+    pub merged: ForMetrics<Option<Arc<Vec<ContainerId>>>>,
 }
 
 /// A bid in a market.
@@ -105,6 +107,49 @@ impl Bid {
     }
 }
 
+/// The nodes whose bids have reached a node, also those that were dropped for better ones. They are
+/// only counted, and a node may be listed twice.
+#[derive(Clone, Default)]
+pub(super) struct Bidders(SmallVec<ContainerId, 4>);
+
+impl Bidders {
+    /// Notes the nodes behind bids that have just arrived.
+    pub fn add(&mut self, bids: &mut [Bid]) {
+        match bids.first_mut().and_then(|first| first.merged.0.take()) {
+            Some(all) => self.0.extend(all.iter().copied()),
+            None => self.0.extend(bidding_nodes(bids)),
+        }
+    }
+
+    /// The bids that were kept, for an answer that tells of all these nodes.
+    pub fn with(&self, kept: &[Bid]) -> Vec<Bid> {
+        let mut bids = kept.to_vec();
+        let are_dropped = self.0.len() > bidding_nodes(kept).count();
+        if let Some(first) = bids.first_mut().filter(|_| are_dropped) {
+            first.merged.0 = Some(Arc::new(self.0.to_vec()));
+        }
+        bids
+    }
+
+    /// Each of the nodes once, in ascending order.
+    pub fn distinct(&self) -> Vec<ContainerId> {
+        let mut nodes = self.0.to_vec();
+        nodes.order();
+        nodes.dedup();
+        nodes
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+}
+
+/// The node of each bid that has credits. Others only show links or labels.
+fn bidding_nodes(bids: &[Bid]) -> impl Iterator<Item = ContainerId> {
+    let with_credits = bids.iter().filter(|bid| bid.credits.is_some());
+    with_credits.map(|bid| bid.node)
+}
+
 /// What a node bids on the items of a job. Unless it `may_bid`, it answers as if it had no capacity.
 pub(super) fn own_bids(net: &ContractNet, node: &Node, job: &Job, may_bid: bool) -> Bids {
     let kind = &*job.kind;
@@ -144,6 +189,7 @@ pub(super) fn own_bids(net: &ContractNet, node: &Node, job: &Job, may_bid: bool)
                 free_capacity: free_capacity.clone(),
                 labels: terms.needs_labels.then(|| Arc::clone(&node.own.labels)),
                 links: None,
+                merged: ForMetrics(None),
             });
         }
     }

@@ -19,6 +19,7 @@
 
 mod choosing;
 mod origin;
+mod patience;
 mod placing;
 mod priced_out;
 mod running;
@@ -165,6 +166,16 @@ impl Holding {
         }
     }
 
+    /// Whether it is refused if it finds no place, and does not wait.
+    fn may_be_refused(&self, net: &ContractNet) -> bool {
+        self.job().is_bound || self.is_new && net.refuses_when_full(self.job())
+    }
+
+    /// Whether it waits to hear if another node has started it.
+    fn is_in_doubt(&self) -> bool {
+        matches!(self.state, State::Awarding | State::AwaitingObjections)
+    }
+
     /// How many hops it is announced next (an expanding ring search).
     fn reach(&self, net: &ContractNet) -> u8 {
         let factor = 1_u8.checked_shl(self.failures.into()).unwrap_or(u8::MAX);
@@ -246,6 +257,7 @@ impl Step<'_> {
         self.node.held.insert(job.id, holding);
         self.node.list += 1;
         self.effects.report(job.id, JobEvent::Pending);
+        self.expect_end_of_patience(job);
         self.look_for_place(job.id);
     }
 
@@ -313,6 +325,10 @@ impl Step<'_> {
     /// A timer of a job expires.
     pub(super) fn on_job_timer(&mut self, job: JobId) {
         let now = self.now;
+        let is_in_doubt = self.node.held.get(&job).is_some_and(Holding::is_in_doubt);
+        if !is_in_doubt && self.abandon_if_late(job) {
+            return;
+        }
         let Some(holding) = self
             .node
             .held
@@ -431,6 +447,7 @@ impl Step<'_> {
         self.node.list += 1;
         self.effects.report(job.id, JobEvent::Pending);
         self.forget_member(job);
+        self.expect_end_of_patience(job);
         self.note_origin(job.id, origin, is_new);
         self.look_for_place(job.id);
     }
@@ -550,6 +567,7 @@ impl Step<'_> {
             self.effects.report(job, JobEvent::Pending);
         }
         self.publish(claim);
+        self.expect_end_of_patience(&last.job);
         let patience = if self.net.follows(Rule::Listen) {
             self.net.lease / 4
         } else {
@@ -595,8 +613,13 @@ impl Step<'_> {
         // With a quorum lease, no other copy can run now, whatever the claims say.
         let has_quorum_lease = claim.job.is_at_most_once() && holding.runs();
         let is_older = holding.claim.rank() < claim.rank() && self.net.follows(Rule::Object);
-        let stays =
-            claim.holder == id || !claim.is_held() || has_quorum_lease || is_older && !is_wanted;
+        // The claimant would drop the job at the end of its patience, although it has started.
+        let knows_of_start = holding.job().start_by.is_none() && claim.job.start_by.is_some();
+        let stays = claim.holder == id
+            || !claim.is_held()
+            || has_quorum_lease
+            || knows_of_start
+            || is_older && !is_wanted;
         if !stays {
             if is_taken_over && claim.phase == Phase::Pending {
                 let content = Content::Origin {
@@ -611,6 +634,9 @@ impl Step<'_> {
         };
         if !holding.runs() && claim.job.quorum > holding.job().quorum {
             Arc::make_mut(&mut holding.claim.job).quorum = claim.job.quorum;
+        }
+        if holding.job().start_by.is_some() && claim.job.start_by.is_none() {
+            Arc::make_mut(&mut holding.claim.job).start_by = None;
         }
         if !holding.claim.is_news_to(&claim) {
             holding.claim.version = claim.version + 1;
@@ -639,6 +665,10 @@ impl Step<'_> {
             // know whether theirs lasted.
             if holding.state == State::Ending && self.now < holding.since + self.net.lease / 2 {
                 self.node.held.insert(job, holding);
+            } else if holding.state == State::Awarding && self.net.raw_timeout().is_some() {
+                // It may have started, and the raw transport has no claims to find that out.
+                self.node.held.insert(job, holding);
+                self.wake(job, self.now);
             } else {
                 self.claim(&holding.claim);
             }

@@ -15,7 +15,7 @@ use rustc_hash::FxBuildHasher;
 use serde::{Deserialize, Serialize};
 
 use super::quorum::{FirstQuorum, Quorum};
-use super::settings::ContainerSize;
+use super::settings::{ContainerSize, Settings};
 use crate::JobId;
 use crate::wire::{AMOUNT, ID, NAME, kind_bytes, relation_bytes, value_bytes};
 
@@ -34,6 +34,13 @@ pub struct Job {
     pub(super) terms: Arc<Terms>,
     /// The most that its owner pays, if that is stated and bids or payments depend on it.
     pub worth: Option<Credits>,
+    /// How long it runs, if bids can read that.
+    pub lifetime: Option<Nanos>,
+    /// The last moment for its first start; `None` if it has no patience, or is known to have
+    /// started.
+    pub start_by: Option<Nanos>,
+    /// The node where it was submitted.
+    pub entry: ContainerId,
     /// The first coordinator of its group, or else the node where it was submitted.
     pub home: ContainerId,
     /// Whether it is bound to its entry, which holds it until its client withdraws it. If the entry
@@ -64,17 +71,20 @@ pub(super) struct Terms {
     pub needs_links: bool,
     /// The size of the kind on the wire.
     wire_bytes: usize,
+    /// The size of what formulas read of each job, besides its worth.
+    fact_bytes: usize,
     /// About how large the bids in an answer can become.
     answer_bytes: usize,
 }
 
 impl Terms {
-    pub fn new(kind: &Kind, relations: Relations, group: Option<u32>, size: ContainerSize) -> Self {
+    pub fn new(kind: &Kind, relations: Relations, group: Option<u32>, settings: &Settings) -> Self {
         let between_jobs = relations.conditions().iter();
         let between_jobs: usize = between_jobs.map(|it| relation_bytes(it.kinds.len())).sum();
         let shape = Shape::of(kind);
         Self {
-            answer_bytes: answer_bytes(kind, &shape, size),
+            answer_bytes: answer_bytes(kind, &shape, settings.size),
+            fact_bytes: settings.scoring.bytes_of_facts(),
             shape,
             needs_links: kind.needs_links(),
             needs_labels: !relations.is_plain() || !relations.compared_attributes(kind).is_empty(),
@@ -108,6 +118,7 @@ impl Job {
     pub(super) fn coordinator(&self) -> Option<Arc<Self>> {
         Some(Arc::new(Self {
             id: FIRST + self.group()?,
+            start_by: None,
             is_bound: false,
             first_quorum: FirstQuorum::new(),
             quorum: Quorum::FIRST,
@@ -136,7 +147,14 @@ impl Job {
         JobRef {
             id: self.id,
             worth: self.worth,
+            entry: self.entry,
+            lifetime: self.lifetime,
         }
+    }
+
+    /// Whether its patience has ended, so that no node may start it.
+    pub(super) fn is_abandoned(&self, now: Nanos) -> bool {
+        self.start_by.is_some_and(|last| last < now)
     }
 
     pub(super) fn has_one_task(&self) -> bool {
@@ -168,6 +186,8 @@ impl Job {
         }
         2 * ID
             + self.worth.map_or(0, |_| AMOUNT)
+            + self.terms.fact_bytes
+            + self.start_by.map_or(0, |_| TIME)
             + self.first_quorum.len() * (ID + INCARNATION)
             + usize::from(self.quorum != Quorum::FIRST) * Quorum::WIRE_BYTES
             + usize::from(self.last_start.is_some()) * TIME
@@ -184,6 +204,7 @@ impl PartialEq for Job {
     fn eq(&self, other: &Self) -> bool {
         (self.id, self.quorum, self.last_start) == (other.id, other.quorum, other.last_start)
             && self.last_zone == other.last_zone
+            && self.start_by == other.start_by
     }
 }
 
@@ -192,6 +213,9 @@ impl Eq for Job {}
 impl Hash for Job {
     fn hash<H: Hasher>(&self, state: &mut H) {
         (self.id, self.last_start, &self.last_zone).hash(state);
+        if let Some(last) = self.start_by {
+            last.hash(state);
+        }
         if self.is_at_most_once() {
             (&self.first_quorum, self.quorum).hash(state);
         }

@@ -81,6 +81,7 @@ impl Node {
             free_capacity: None,
             labels: None,
             links: Some(offers),
+            merged: super::ForMetrics(None),
         })
     }
 

@@ -159,6 +159,8 @@ pub enum Content {
     CallForBids(Arc<Job>, u8),
     /// The bids of that auction, with routes from the sender.
     Bids(Vec<Bid>),
+    /// No answer has met the deadline of that auction.
+    NoAnswer,
 }
 
 /// Hands over a job.
@@ -213,7 +215,7 @@ impl Content {
             Self::Refused(_) | Self::Move | Self::TakeBack { .. } => MessageKind::Refused,
             Self::Origin { .. } => MessageKind::Claims,
             Self::CallForBids(..) => MessageKind::Announce,
-            Self::Bids(_) => MessageKind::Answer,
+            Self::Bids(_) | Self::NoAnswer => MessageKind::Answer,
             Self::Release => MessageKind::Release,
             Self::Released { .. } => MessageKind::Released,
             Self::RequestLease(_)
@@ -271,6 +273,7 @@ impl Content {
             Self::TakeBack { .. } => "it needs a place".to_owned(),
             Self::Origin { .. } => "it waited here".to_owned(),
             Self::CallForBids(_, hops) => format!("announce it up to {hops} hops"),
+            Self::NoAnswer => "nobody has answered in time".to_owned(),
             Self::Bids(bids) if bids.is_empty() => "bids from nobody".to_owned(),
             Self::Bids(bids) => {
                 let mut bidders = bids.iter().map(|bid| name(bid.node));
@@ -313,6 +316,7 @@ impl Content {
             Self::CallForBids(job, _) => 2 + job.wire_bytes(),
             Self::Bids(bids) => 1 + bids.iter().map(Bid::wire_bytes).sum::<usize>(),
             Self::Origin { .. }
+            | Self::NoAnswer
             | Self::AskTime
             | Self::Release
             | Self::Released { .. }
@@ -560,6 +564,7 @@ impl Step<'_> {
                 self.open_for(back, id, announced, reach);
             }
             Content::Bids(bids) => self.on_bids(&back, job, version, bids),
+            Content::NoAnswer => self.unanswered(job, version),
         }
     }
 }

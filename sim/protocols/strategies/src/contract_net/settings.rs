@@ -8,13 +8,13 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use huddle_model::job::{Kind, Scoring, WhenFull};
-use huddle_model::parameter::{Parameters, whole};
+use huddle_model::parameter::Parameters;
 use huddle_model::time::Nanos;
 use huddle_model::{ContainerId, Local, NodeNames};
 
 use super::heartbeat::GUARDS;
 use super::quorum::{NodeQuorum, quorums};
-use super::{ATTEMPTS, ContractNet, Job, MAX_HOPS, Route, auction};
+use super::{ContractNet, Job, MAX_HOPS, Route, auction};
 
 /// The least limit of depths, and the greatest.
 const DEEPEST: RangeInclusive<u8> = 9..=250;
@@ -38,6 +38,8 @@ pub struct Settings {
     pub widest_reach: u8,
     /// How often a job is announced before it is refused, if others take what was offered.
     pub attempts: u16,
+    /// For how long an auction stays open at most; `None` until all have answered.
+    pub deadline: Option<Nanos>,
     /// For how long a neighbour may be silent before it counts as lost.
     pub lease: Nanos,
     /// The first pause before a job that found no free capacity is announced again: at most a
@@ -110,7 +112,8 @@ impl Settings {
             seed: 0,
             reach: ContractNet::reach(parameters),
             widest_reach: MAX_HOPS,
-            attempts: whole(parameters, ATTEMPTS, 8) as u16,
+            attempts: ContractNet::attempts(parameters),
+            deadline: ContractNet::deadline(parameters),
             lease,
             pause: lease / 4,
             memory: auction::MEMORY,
@@ -136,6 +139,24 @@ impl Settings {
     /// Whether nodes retransmit, and watch each other.
     pub(super) fn is_reliable(&self) -> bool {
         self.reliability.is_some()
+    }
+
+    /// After this time, the holder of a job repeats a packet that has no answer, if the transport
+    /// does not see to that.
+    pub(super) fn raw_timeout(&self) -> Option<Nanos> {
+        self.deadline.filter(|_| !self.is_reliable())
+    }
+
+    /// Whether awards and requests for capacity are repeated, so that their answers must agree.
+    pub(super) fn repeats(&self) -> bool {
+        self.is_reliable() || self.deadline.is_some()
+    }
+
+    /// Whether a packet that was first sent at a moment has had all its attempts under the raw
+    /// transport.
+    pub(super) fn has_had_attempts(&self, since: Nanos, now: Nanos) -> bool {
+        self.raw_timeout()
+            .is_some_and(|timeout| now - since >= timeout * u64::from(self.attempts))
     }
 
     /// The most hops that a job is ever announced. The nodes of one with several tasks must be able

@@ -330,7 +330,7 @@ impl Step<'_> {
             self.effects.report(job, JobEvent::Denied);
             // If a copy of the question got capacity, this refusal could arrive last and stop the
             // job.
-            if self.net.is_reliable() && from != self.node.id {
+            if self.net.repeats() && from != self.node.id {
                 self.note_release((job, from), (version, false));
             }
             return None;
@@ -393,7 +393,7 @@ impl Step<'_> {
         else {
             return;
         };
-        if self.net.is_reliable() && holder != self.node.id {
+        if self.net.repeats() && holder != self.node.id {
             self.note_release((job, holder), (version, false));
         }
     }
@@ -423,7 +423,7 @@ impl Step<'_> {
         if lasted {
             self.free(job);
         }
-        if self.net.is_reliable() && from != self.node.id {
+        if self.net.repeats() && from != self.node.id {
             let known = self
                 .node
                 .released
@@ -570,7 +570,7 @@ impl Step<'_> {
                 version,
                 Content::Release,
             );
-            if self.net.is_reliable() && worker.node != self.node.id {
+            if self.net.repeats() && worker.node != self.node.id {
                 let Worker { node, route, .. } = worker;
                 self.node.releases.push(PendingRelease {
                     job,
@@ -588,7 +588,8 @@ impl Step<'_> {
     /// Sets the timer for retransmitting releases, unless it is set.
     pub(super) fn expect_releases(&mut self) {
         let releases = self.node.releases.iter();
-        let routes = releases.filter_map(|it| self.net.timeout(it.route.as_ref(), 0));
+        let timeout = |route| self.net.timeout(route, 0).or(self.net.raw_timeout());
+        let routes = releases.filter_map(|it| timeout(it.route.as_ref()));
         if let Some(next) = routes.min().filter(|_| self.node.releases_at == Nanos::MAX) {
             self.node.releases_at = self.now + next;
             self.set(self.node.releases_at, Alarm::Releases);
@@ -597,17 +598,22 @@ impl Step<'_> {
 
     /// Retransmits the releases that nobody has acknowledged.
     pub(super) fn retransmit_releases(&mut self) {
-        let Some(reliability) = self
-            .net
-            .reliability
-            .filter(|_| self.node.releases_at <= self.now)
-        else {
+        let round_trip = self.net.reliability.map(|it| it.round_trip);
+        let round_trip = round_trip.or(self.net.deadline);
+        let Some(round_trip) = round_trip.filter(|_| self.node.releases_at <= self.now) else {
             return;
         };
         self.node.releases_at = Nanos::MAX;
-        // By then, the leases have ended by themselves.
+        // By then, the leases have ended by themselves. Under the raw transport, there are none, but
+        // the node is probably down.
         let since = self.now.saturating_sub(self.net.lease * 2);
-        self.node.releases.retain(|it| it.since >= since);
+        let attempts = u64::from(self.net.attempts);
+        let raw_since = self
+            .now
+            .saturating_sub(self.net.raw_timeout().unwrap_or(0) * attempts);
+        self.node
+            .releases
+            .retain(|it| it.since >= since.min(raw_since));
         let mut due = Vec::new();
         for one in self
             .node
@@ -618,7 +624,7 @@ impl Step<'_> {
             // A node that stays silent is probably down. So the pauses grow, up to those between
             // two searches.
             let pause = (self.now.saturating_sub(one.since) / 8).min(self.net.search_timeout());
-            if pause > 2 * reliability.round_trip {
+            if pause > 2 * round_trip {
                 one.quiet_until = self.now + pause;
             }
             due.push(one.clone());

@@ -11,6 +11,7 @@
 //! forgotten. Otherwise it may have been one of the few that knew a change. So until a leader has
 //! told it all jobs again, its vote counts only if all servers agree.
 
+mod patience;
 mod placing;
 mod queue;
 
@@ -33,6 +34,7 @@ use crate::contract_net::Route;
 use crate::job::{JobId, JobSpec};
 use crate::protocol::Effects;
 use crate::wire::AMOUNT;
+use patience::Impatient;
 use placing::Cache;
 use queue::LastChance;
 
@@ -219,6 +221,7 @@ pub struct Server {
     cache: Option<Cache>,
     /// The jobs that wait.
     queue: Queue,
+    impatient: Impatient,
     last_chance: LastChance,
     beacon: u64,
     /// When its timer for monitoring others expires, if that is set.
@@ -269,6 +272,7 @@ impl<E: Effects<Message>> Step<'_, E> {
             views: Tracked::new(Vec::new()),
             cache: None,
             queue: Queue::new(self.net.settings.kinds.len(), &self.net.settings.scoring),
+            impatient: Impatient::default(),
             last_chance: LastChance::default(),
             // Those of an earlier incarnation were lower.
             beacon: u64::from(self.node.incarnation) * BEACONS,
@@ -305,9 +309,11 @@ impl<E: Effects<Message>> Step<'_, E> {
         server.cache = None;
         server.watches_at = None;
         server.last_chance = LastChance::default();
+        server.impatient.lose_timer();
         self.send_beacon();
         self.expect_watch();
         self.expect_last_chance();
+        self.expect_end_of_patience();
     }
 
     /// Sets the timer for monitoring others, unless it is set. Under the raw transport, a server
@@ -424,7 +430,10 @@ impl<E: Effects<Message>> Step<'_, E> {
                     view.attributes = place.attributes.clone();
                     view.jobs.insert(*job, record.version);
                 }
-                None => queue::join(&mut server.queue, &record.job),
+                None => {
+                    queue::join(&mut server.queue, &record.job);
+                    server.impatient.add(&record.job);
+                }
             }
         }
         self.place_waiting();
@@ -543,6 +552,7 @@ impl<E: Effects<Message>> Step<'_, E> {
         };
         if !record.is_over {
             queue::join(&mut server.queue, &record.job);
+            server.impatient.add(&record.job);
         }
         let version = server.change(job);
         let view = &mut server.views[node.index()];
@@ -882,6 +892,16 @@ impl<E: Effects<Message>> Step<'_, E> {
                 server.records.insert(job, Record::new(spec, 0));
                 server.views[node.index()].latest.needs = server.change(job);
                 queue::join(&mut server.queue, spec);
+                server.impatient.add(spec);
+                self.tell_whether_held(job);
+            }
+            (Some(record), JobStatus::Started) if record.job.start_by.is_some() => {
+                record.job = Arc::clone(spec);
+                // The news may be so late that the job was taken for abandoned.
+                if std::mem::take(&mut record.is_over) {
+                    queue::join(&mut server.queue, spec);
+                }
+                server.views[node.index()].latest.needs = server.change(job);
                 self.tell_whether_held(job);
             }
             (Some(record), JobStatus::Ended) if !record.is_over => {

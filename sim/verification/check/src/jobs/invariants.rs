@@ -14,6 +14,8 @@
 //! A single crash may lose a job only if its entry crashes before it has handed the job over, or if
 //! it ran from the start on a node without neighbours.
 //!
+//! A job with a patience does not start for the first time after that, and need not start at all.
+//!
 //! This is judged from outside, by what nodes report.
 
 use std::collections::BTreeMap;
@@ -60,6 +62,8 @@ pub struct Invariants<'a> {
     stages: SmallVec<Stage, 8>,
     /// The jobs that were preempted, in rising order.
     preempted: SmallVec<u32, 4>,
+    /// The jobs with a patience that have started, in rising order.
+    in_time: SmallVec<u32, 4>,
     /// The nodes that look after each job while it waits.
     keepers: SmallVec<(u32, ContainerId), 4>,
     /// By node, its incarnation and whether it is down.
@@ -75,6 +79,7 @@ impl Hash for Invariants<'_> {
             &self.fates,
             &self.stages,
             &self.preempted,
+            &self.in_time,
             self.settles_until,
         )
             .hash(state);
@@ -104,6 +109,7 @@ impl<'a> Invariants<'a> {
             fates,
             stages,
             preempted: SmallVec::new(),
+            in_time: SmallVec::new(),
             keepers: SmallVec::new(),
             nodes,
             settles_until: None,
@@ -184,7 +190,13 @@ impl<'a> Invariants<'a> {
     }
 
     /// Enters what a node reports about a job. Returns the invariant that this violates.
-    pub fn note(&mut self, id: ContainerId, job: u32, event: &JobEvent) -> Option<String> {
+    pub fn note(
+        &mut self,
+        id: ContainerId,
+        job: u32,
+        event: &JobEvent,
+        now: Nanos,
+    ) -> Option<String> {
         match event {
             // The coordinator of a group is no job of the workload.
             _ if job as usize >= self.jobs.len() => {}
@@ -230,6 +242,14 @@ impl<'a> Invariants<'a> {
             }
             JobEvent::Started(places) => {
                 self.fates[job as usize] = Fate::Runs;
+                if let Some(last) = self.jobs[job as usize].start_by()
+                    && let Err(position) = self.in_time.binary_search(&job)
+                {
+                    if now > last {
+                        return Some(format!("job {job} starts after its patience has ended"));
+                    }
+                    self.in_time.insert(position, job);
+                }
                 // The holder may not know yet that a node has crashed.
                 if !places.iter().zip(0..).all(|(place, task)| {
                     self.has_crashed(place.node) || self.holds(place.node, job, task)
@@ -243,6 +263,8 @@ impl<'a> Invariants<'a> {
                 self.fates[job as usize] = Fate::IsOver;
                 self.stages[job as usize] = Stage::MayBeLost;
             }
+            // Its holder may not have heard of a start, and then the job is lost with its node.
+            JobEvent::Abandoned => self.stages[job as usize] = Stage::MayBeLost,
             JobEvent::Pending if !self.keepers.contains(&(job, id)) => {
                 self.keepers.push((job, id));
             }
@@ -259,6 +281,9 @@ impl<'a> Invariants<'a> {
             | JobEvent::Denied
             | JobEvent::Interrupted
             | JobEvent::Outbid
+            | JobEvent::Unanswered
+            | JobEvent::Answering(_)
+            | JobEvent::Closed { .. }
             | JobEvent::NoDeal(_) => {}
         }
         None
@@ -284,6 +309,7 @@ impl<'a> Invariants<'a> {
                 Fate::Runs if held == 0 => {
                     format!("job {job} counts as running, but holds no reservation")
                 }
+                Fate::Waits if self.is_abandoned_in_the_end(job) => return None,
                 Fate::Waits if crashes == 1 && self.is_lost(job) => format!("job {job} is lost"),
                 Fate::Waits if crashes == 0 && !self.may_wait(job) => {
                     format!("job {job} waits for ever")
@@ -291,6 +317,10 @@ impl<'a> Invariants<'a> {
                 _ => return None,
             })
         })
+    }
+
+    fn is_abandoned_in_the_end(&self, job: u32) -> bool {
+        self.jobs[job as usize].patience.is_some() && !self.in_time.contains(&job)
     }
 
     fn has_crashed(&self, node: ContainerId) -> bool {

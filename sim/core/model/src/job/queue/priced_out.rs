@@ -216,6 +216,7 @@ mod tests {
         let job = |id: u32| JobRef {
             id,
             worth: Some(Credits::rounded(id.into())),
+            ..JobRef::ANY
         };
         let mut waiting = PricedOut::new(true);
         for id in 0..jobs {

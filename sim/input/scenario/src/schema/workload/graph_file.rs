@@ -176,8 +176,7 @@ impl Reader<'_> {
             kind,
             arrives: arrives.unwrap_or(0),
             runs,
-            estimate: None,
-            worth: None,
+            ..Listed::default()
         });
         if runs.is_none() && !self.has_default_lifetime {
             let warning = "some requests have no `lifetime` under `graph`, so they run for ever";

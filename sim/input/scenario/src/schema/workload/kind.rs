@@ -51,6 +51,8 @@ pub const KIND: Reader<Kind> = reader! {
         at_most_once = Boolean.or("false"),
         /// how long a job runs
         lifetime = Distribution::FORM,
+        /// the longest wait of a job for its first start, after which it is abandoned
+        patience = Distribution::FORM => super::read_patience,
         /// why its jobs cannot be placed; those that do not run from the start are refused, or wait
         held = Text.such_as(&["\"waits for the gate example.com/quota\""]),
         /// jobs preempt those of lower priority if free capacity is insufficient, unless they have
@@ -167,6 +169,11 @@ pub fn read_entry_nodes(at: &Cursor) -> Option<BTreeMap<u32, Vec<ContainerId>>> 
 
 /// Refuses every `entry` in a workload whose jobs get their entries in another way.
 pub fn refuse_entry_nodes(workload: &Cursor, why: &str, hint: &str) {
+    if let Some(columns) = workload.get("columns")
+        && let Some(entry) = columns.get("entry")
+    {
+        entry.on_key().refuse(why, hint);
+    }
     let Some(kinds) = workload.get("jobs") else {
         return;
     };

@@ -108,8 +108,7 @@ pub fn read(workload: &Cursor, at: &Cursor) -> Option<JobList> {
             kind,
             arrives: 0,
             runs: None,
-            estimate: None,
-            worth: None,
+            ..Listed::default()
         });
     }
     Some(list)

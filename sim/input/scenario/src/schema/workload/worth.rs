@@ -1,7 +1,7 @@
 //! The worth of jobs: a number, or a distribution.
 
 use huddle_problem::model::Expression;
-use huddle_problem::workload::{JOB_WORTH, Workload, Worth};
+use huddle_problem::workload::{JOB_LIFETIME, JOB_WORTH, Workload, Worth};
 
 use crate::schema::prelude::*;
 
@@ -59,23 +59,28 @@ pub fn check_path_costs(scenario: &Cursor, workload: &Workload) -> Option<()> {
     )
 }
 
-/// Refuses formulas that read `job.worth` if some jobs have none: no node would bid on these.
+/// Refuses formulas that read `job.worth` or `job.lifetime` if some jobs have none: no node would bid
+/// on these.
 pub fn check_formulas(scenario: &Cursor, workload: &Workload, bid: Option<&Expression>) {
-    let Some(kind) = workload.kinds.iter().find(|kind| kind.worth.is_none()) else {
-        return;
-    };
+    let worthless = workload.kinds.iter().find(|kind| kind.worth.is_none());
+    let lacks = [
+        (JOB_WORTH, "worth", worthless),
+        (JOB_LIFETIME, "lifetime", workload.endless_kind()),
+    ];
     let bidding = scenario.get("bidding");
     let formulas = [
         scenario.get("credits").zip(workload.rule.formula()),
         bidding.as_ref().and_then(|it| it.get("bid")).zip(bid),
     ];
     for (at, formula) in formulas.into_iter().flatten() {
-        if formula.attributes().iter().any(|name| name == JOB_WORTH) {
-            let kind = quoted(&kind.name);
-            at.refuse(
-                format!("the formula reads `{JOB_WORTH}`, but the jobs of {kind} have no `worth`"),
-                "give their kind a `worth`, or all jobs one with `workload.worth`",
-            );
+        for (name, key, kind) in lacks {
+            if let Some(kind) = kind.filter(|_| formula.reads(name)) {
+                let kind = quoted(&kind.name);
+                at.refuse(
+                    format!("the formula reads `{name}`, but the jobs of {kind} have no `{key}`"),
+                    &*format!("give their kind a `{key}`, or all jobs one with `workload.{key}`"),
+                );
+            }
         }
     }
 }

@@ -9,6 +9,7 @@ use huddle_model::ContainerId;
 use huddle_model::event::MessageKind;
 
 use super::State;
+use crate::contract_net::bids::Bidders;
 use crate::contract_net::packet::{Content, Route};
 use crate::contract_net::{Bid, JobId, Step};
 
@@ -47,6 +48,11 @@ impl Step<'_> {
             }
             return self.look_for_place(id);
         }
+        // The auction itself may take a whole deadline.
+        let first_timeout = holding.since.saturating_add(net.deadline.unwrap_or(0));
+        if now > first_timeout && net.has_had_attempts(first_timeout, now) {
+            return self.unanswered(id, number);
+        }
         let content = Content::CallForBids(Arc::clone(holding.job()), holding.reach(net));
         let kind = if now > holding.since {
             MessageKind::Retransmission
@@ -55,6 +61,8 @@ impl Step<'_> {
         };
         if net.is_reliable() {
             self.wake(id, now + net.search_timeout());
+        } else if let Some(timeout) = net.raw_timeout() {
+            self.wake(id, now + timeout);
         }
         self.post_as(kind, origin, Some(route), id, number, content);
     }
@@ -69,6 +77,8 @@ impl Step<'_> {
             bid.route.extend(to_origin);
         }
         let job = Arc::clone(holding.job());
-        self.award(&job, number, bids);
+        let mut bidders = Bidders::default();
+        bidders.add(&mut bids);
+        self.award(&job, number, bids, &bidders);
     }
 }

@@ -11,6 +11,7 @@ use huddle_model::time::Nanos;
 use smallvec::SmallVec;
 
 use super::{Holding, State};
+use crate::contract_net::bids::Bidders;
 use crate::contract_net::claim_log::Phase;
 use crate::contract_net::packet::{self, Content, Route};
 use crate::contract_net::worker::{BEST_LAST_RESORT, Worker};
@@ -22,6 +23,9 @@ pub(super) const DOUBLINGS: u16 = 3;
 impl Step<'_> {
     /// Announces a job, if it may be placed from here, and now.
     pub fn look_for_place(&mut self, id: JobId) {
+        if self.abandon_if_late(id) {
+            return;
+        }
         let now = self.now;
         let Some(holding) = self.node.held.get_mut(&id) else {
             return;
@@ -124,10 +128,52 @@ impl Step<'_> {
         self.open(id, job, reach);
     }
 
-    /// All nodes in reach have answered.
-    pub fn award(&mut self, job: &Job, number: u32, bids: Vec<Bid>) {
+    /// Reports the end of an auction if a job waits for it here. Returns whether it does.
+    fn note_closed(&mut self, job: JobId, number: u32, bidders: &Bidders) -> bool {
         let is_its = |holding: &Holding| holding.state == State::CollectingBids(number);
-        if !self.node.held.get(&job.id).is_some_and(is_its) {
+        if !self.node.held.get(&job).is_some_and(is_its) {
+            return false;
+        }
+        let by = self.node.id;
+        let closed = JobEvent::Closed {
+            auction: AuctionId { job, by, number }.key(),
+            bidders: bidders.distinct(),
+        };
+        self.effects.report(job, closed);
+        true
+    }
+
+    /// No answer has met the deadline of an auction.
+    pub fn unanswered(&mut self, id: JobId, number: u32) {
+        if !self.note_closed(id, number, &Bidders::default()) {
+            return;
+        }
+        if self.node.held[&id].announced < self.net.attempts {
+            self.look_for_place(id);
+        } else {
+            self.got_no_answer(id);
+        }
+    }
+
+    /// The last attempt for a job has had no answer.
+    fn got_no_answer(&mut self, id: JobId) {
+        let holding = &self.node.held[&id];
+        let job = Arc::clone(holding.job());
+        if holding.may_be_refused(self.net) {
+            self.effects.report(id, JobEvent::Unanswered);
+        }
+        self.found_no_place(&job, NoDeal::NoPlacement);
+    }
+
+    /// All nodes in reach have answered, or the deadline has come.
+    pub(in crate::contract_net) fn award(
+        &mut self,
+        job: &Job,
+        number: u32,
+        bids: Vec<Bid>,
+        bidders: &Bidders,
+    ) {
+        if !self.note_closed(job.id, number, bidders) {
             return self.move_misplaced(job, &bids);
         }
         let choice = self.choose(job, &bids);
@@ -146,6 +192,9 @@ impl Step<'_> {
 
     /// Hands a job over to these nodes.
     fn offer(&mut self, job: &Job, mut workers: SmallVec<Worker, 1>) {
+        if self.abandon_if_late(job.id) {
+            return;
+        }
         let now = self.now;
         let id = self.node.id;
         let Some(holding) = self.node.held.get(&job.id) else {
@@ -221,6 +270,10 @@ impl Step<'_> {
             // Did it start there or not?
             return self.ask_who_runs(job);
         }
+        let has_had_attempts = net.has_had_attempts(holding.since, now);
+        if has_had_attempts && holding.may_be_refused(net) {
+            return self.got_no_answer(job);
+        }
         let node = worker.node;
         let route = worker.route.clone();
         let version = holding.reserved;
@@ -239,6 +292,14 @@ impl Step<'_> {
         if let Some((timeout, reliability)) = timeout.zip(net.reliability) {
             // The receiver answers when its neighbours know the job.
             self.wake(job, now + timeout + reliability.round_trip);
+        } else if let Some(timeout) = net.raw_timeout() {
+            // It may run there, so a job that waits can go to no other node. It only asks less often.
+            let least = if has_had_attempts {
+                net.search_timeout()
+            } else {
+                0
+            };
+            self.wake(job, now + timeout.max(least));
         }
         let content = Content::Award(Box::new(award));
         self.post_as(kind, node, route, job, version, content);
@@ -289,7 +350,9 @@ impl Step<'_> {
         let is_outdated =
             known.is_some_and(|known| known.is_news_to(&claim.in_phase(Phase::Running)));
         let answered = self.node.answered.get(&(job, from, version)).copied();
-        let is_recent = |at: Nanos| now.saturating_sub(at) <= self.net.lease * 3;
+        // Under the raw transport, a node that has lost its memory never holds the job again.
+        let is_recent =
+            |at: Nanos| !self.net.is_reliable() || now.saturating_sub(at) <= self.net.lease * 3;
         if answered.is_some_and(|(took, at)| took && is_recent(at)) {
             // It took the job, and has passed it on. Much later, this may be another award with the
             // same version, from a node that has lost its memory. That one is refused.
@@ -302,6 +365,7 @@ impl Step<'_> {
         }
         if is_outdated
             || answered.is_some()
+            || award.job.is_abandoned(now)
             || self.is_barred(&claim)
             || self.comes_too_late(&award.job, &award.workers[0])
         {
@@ -352,6 +416,7 @@ impl Step<'_> {
             self.release_all(job, earlier.reserved, earlier.workers);
         }
         self.node.unconfirmed.push(job);
+        self.expect_end_of_patience(&award.job);
         match state {
             State::AwaitingQuorum => {
                 self.effects.report(job, JobEvent::Pending);
@@ -368,14 +433,19 @@ impl Step<'_> {
         version: u32,
         takes: bool,
     ) {
-        if self.net.is_reliable() {
-            self.node.answered.insert(
-                self.now,
-                self.net.recall_time(),
-                (job, giver, version),
-                (takes, self.now),
-            );
+        if !self.net.repeats() {
+            return;
         }
+        // Under the raw transport, an award may be repeated for ever.
+        let span = if self.net.is_reliable() {
+            self.net.recall_time()
+        } else {
+            Nanos::MAX
+        };
+        let award = (job, giver, version);
+        self.node
+            .answered
+            .insert(self.now, span, award, (takes, self.now));
     }
 
     /// A node has no free capacity for a job, or not any more.
@@ -398,7 +468,7 @@ impl Step<'_> {
                 let is_award = holding.claim.born == version && !holding.job().is_at_most_once();
                 let giver = if is_award { holding.giver.take() } else { None };
                 // A copy of the question may still get capacity from the node that refused.
-                let may_give = |worker: &Worker| worker.node != node || self.net.is_reliable();
+                let may_give = |worker: &Worker| worker.node != node || self.net.repeats();
                 let workers = workers.into_iter().filter(may_give);
                 self.release_all(job, version, workers.collect::<SmallVec<Worker, 1>>());
                 self.release_quorum_lease(job);
@@ -509,7 +579,7 @@ impl Step<'_> {
         if net.scoring.is_market() {
             self.effects.report(job.id, JobEvent::NoDeal(why));
         }
-        if job.is_bound || holding.is_new && net.refuses_when_full(job) {
+        if holding.may_be_refused(net) {
             // It does not count as over: beyond a cut, it may have found a place.
             let mut claim = holding.claim.in_phase(Phase::Refused);
             claim.version += 1;

@@ -57,8 +57,8 @@ impl Step<'_> {
         usual.saturating_mul(factor)
     }
 
-    /// An auction has found an affordable place for a job. If it was too expensive before, prices
-    /// have fallen, and the next job of its kind is announced soon.
+    /// A job has found an affordable place, or is abandoned. If it was too expensive before, it may
+    /// have been the probe, so the next job of its kind is announced soon.
     pub(super) fn wake_next_probe(&mut self, job: &Job) {
         let holding = self.node.held.get_mut(&job.id);
         if holding.is_none_or(|holding| std::mem::take(&mut holding.priced_out) == 0) {

@@ -83,6 +83,9 @@ impl Step<'_> {
 
     /// Asks the next worker for capacity, or runs the job if all have given it.
     fn reserve_next(&mut self, job: JobId) {
+        if self.abandon_if_late(job) {
+            return;
+        }
         let now = self.now;
         let Some(holding) = self.node.held.get_mut(&job) else {
             return;
@@ -127,14 +130,18 @@ impl Step<'_> {
         for worker in &holding.workers {
             let Some(since) = worker.since else { continue };
             let waited = now - since;
-            if net.is_reliable() && waited >= patience || now >= deadline {
+            if net.is_reliable() && waited >= patience
+                || net.has_had_attempts(since, now)
+                || now >= deadline
+            {
                 return self.refused(job, version, worker.node);
             }
             let route = worker
                 .route
                 .clone()
                 .filter(|_| !net.is_reliable() || waited < net.lease / 8);
-            if let Some(timeout) = net.timeout(route.as_ref(), holding.job().exchange_bytes()) {
+            let timeout = net.timeout(route.as_ref(), holding.job().exchange_bytes());
+            if let Some(timeout) = timeout.or(net.raw_timeout()) {
                 next = next.min(now + timeout);
             }
             let content = self.request_capacity(holding.job(), worker, is_running);
@@ -269,6 +276,9 @@ impl Step<'_> {
             let job = Arc::make_mut(&mut holding.claim.job);
             job.last_start = Some(job.last_start.map_or(now, |earlier| now.max(earlier + 1)));
             job.last_zone = job.group().and_then(|_| self.node.own.zone.clone());
+        }
+        if holding.job().start_by.is_some() {
+            Arc::make_mut(&mut holding.claim.job).start_by = None;
         }
         holding.attempts = 0;
 

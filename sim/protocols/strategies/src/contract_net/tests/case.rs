@@ -502,6 +502,8 @@ impl Case {
             kind_id: job as u32,
             estimate: None,
             worth: None,
+            lifetime: None,
+            start_by: None,
             entry: ContainerId::at(spec.entry),
             home: ContainerId::at(spec.entry),
             ends: spec.runs.map_or(Ends::Never, |_| Ends::ByItself),

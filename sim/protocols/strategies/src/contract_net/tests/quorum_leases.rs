@@ -219,6 +219,8 @@ fn a_job_that_runs_from_the_start_stops_without_grants_before_a_claim_could_star
         kind_id: 0,
         estimate: None,
         worth: None,
+        lifetime: None,
+        start_by: None,
         entry: ContainerId(0),
         home: ContainerId(0),
         ends: crate::Ends::Never,

@@ -33,6 +33,7 @@ fn a_message_that_arrives_just_when_a_heartbeat_is_due_does_not_put_it_off() {
     let (_, net, mut node) = first_of_two();
     let (due, timer) = step(&net, &mut node, 0, Input::Start).timers[0];
     let message = Message::Answer {
+        is_partial: false,
         auction: AuctionId {
             job: 0,
             by: ContainerId(1),

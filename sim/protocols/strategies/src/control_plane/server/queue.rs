@@ -35,8 +35,10 @@ pub(super) fn leave(queue: &mut Queue, job: &JobSpec) {
 
 impl<E: Effects<Message>> Step<'_, E> {
     pub(super) fn place_waiting(&mut self) {
+        self.abandon_late_jobs();
         while self.go_through_queue() {}
         self.expect_last_chance();
+        self.expect_end_of_patience();
     }
 
     /// Sets the timer of the [`LastChance`] if jobs have missed a change, unless it is set.
