@@ -5,6 +5,7 @@
 //! samples the others from [`SEED`].
 
 mod assignment;
+mod channel;
 mod cpu;
 mod embedding;
 mod estimates;
@@ -39,6 +40,7 @@ const SECTIONS: &[(&str, Section)] = &[
     ("tours", tours::section),
     ("routes", routes::section),
     ("missions", missions::section),
+    ("channel", channel::section),
     ("teams", teams::section),
 ];
 

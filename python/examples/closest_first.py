@@ -4,12 +4,18 @@ huddle run --strategy closest_first.py:ClosestFirst ../../scenarios/missions/sea
 """
 
 import math
+import random
 from typing import Any
 
 import huddle
 
 # What a robot wants and how far away that was, then the open and the closed tasks that it knows.
 News = tuple[tuple[str, float] | None, dict[str, Any], list[str]]
+
+# On a shared channel, the jitter leaves time for this many bytes of each robot nearby.
+JITTER_BYTES = 2000
+# What a robot tells itself while it waits for such a channel.
+JITTER_IS_OVER, CLEAR_TO_SEND = 1, 2
 
 
 class ClosestFirst(huddle.Node):
@@ -22,6 +28,7 @@ class ClosestFirst(huddle.Node):
         self.want: tuple[str, float] | None = None
         self.rivals: dict[str, tuple[str, float] | None] = {}
         self.must_tell = False
+        self.waits_for_channel = False
 
     def neighbour_up(self, name: str) -> None:
         """The newcomer may know nothing yet."""
@@ -31,14 +38,19 @@ class ClosestFirst(huddle.Node):
         """Forgets its wish, but not at once: the loser of a task would turn back as soon as it turns away."""
         self.after(120, name)
 
-    def receive(self, sender: str, message: News | str) -> None:
-        """Takes in what a neighbour wants and knows."""
-        if isinstance(message, str):
+    def receive(self, sender: str, message: News | str | int) -> None:
+        """Takes in what a neighbour wants and knows, or takes a step that it has put off."""
+        if isinstance(message, tuple):
+            self.rivals[sender], open_tasks, closed_tasks = message
+            self.learn(open_tasks, closed_tasks)
+        elif isinstance(message, str):
             if message not in self.neighbours:
                 self.rivals.pop(message, None)
-            return
-        self.rivals[sender], open_tasks, closed_tasks = message
-        self.learn(open_tasks, closed_tasks)
+        elif message == JITTER_IS_OVER:
+            self.when_clear(CLEAR_TO_SEND)
+        else:
+            self.waits_for_channel = False
+            self.tell()
 
     def flush(self) -> None:
         """Chooses anew if its task is gone, or a closer robot wants it."""
@@ -51,8 +63,18 @@ class ClosestFirst(huddle.Node):
             distances = [(task, math.dist(self.position(), tasks[task]["position"])) for task in sorted(free)]
             self.want = min(distances, key=lambda it: it[1], default=None)
         if self.must_tell or self.want != own:
-            self.broadcast((self.want, tasks, self.closed_tasks()))
             self.must_tell = False
+            if self.channel_rate is None:
+                self.tell()
+            elif not self.waits_for_channel:
+                # Robots that react to one event would all send at once, and collide (RFC 5148).
+                self.waits_for_channel = True
+                longest = (len(self.neighbours) + 2) * JITTER_BYTES / self.channel_rate
+                self.after(random.Random(f"{self.name} {self.now}").uniform(0, longest), JITTER_IS_OVER)
+
+    def tell(self) -> None:
+        """Broadcasts what it wants and knows at this moment, however long it has waited for the channel."""
+        self.broadcast((self.want, self.open_tasks(), self.closed_tasks()))
 
     def routes(self) -> dict[str, list[str]]:
         """The robot drives what this gives to its own name."""

@@ -22,6 +22,9 @@ Row = tuple[float, dict[str, Any]]
 # The latest row of each robot, the open tasks that were not announced, and the closed ones.
 News = tuple[dict[str, Row], dict[str, Any], list[str]]
 
+# On a shared channel, the jitter leaves time for this many bytes of each robot nearby.
+JITTER_BYTES = 2000
+
 # Under PI, the impact of a task on which a robot has begun to work.
 UNBEATABLE: Impact = (math.inf, 0.0, 0.0)
 
@@ -36,6 +39,7 @@ class Rounds(huddle.Node):
         self.rows: dict[str, Row] = {}
         self.route: list[str] = []
         self.is_round_due = False
+        self.waits_for_channel = False
 
     def plan(self, others: dict[str, dict[str, Any]]) -> dict[str, Any]:
         """Sets the route, and returns the robot's own row."""
@@ -58,10 +62,16 @@ class Rounds(huddle.Node):
         """The newcomer may not know that the work is done."""
         self.resume()
 
-    def receive(self, sender: str, message: News | None) -> None:
-        """Takes over later rows, or holds a round."""
-        if message is None:
-            self.hold_round()
+    def receive(self, sender: str, message: News | str) -> None:
+        """Takes over later rows, or takes a step that it has put off."""
+        if isinstance(message, str):
+            if message == "round":
+                self.hold_round()
+            elif message == "jitter is over":
+                self.when_clear("clear to send")
+            else:
+                self.waits_for_channel = False
+                self.tell()
             return
         rows, open_tasks, closed_tasks = message
         known = self.open_tasks()
@@ -76,19 +86,29 @@ class Rounds(huddle.Node):
         """Starts the rounds again, if they have stopped."""
         if not self.is_round_due:
             self.is_round_due = True
-            self.after(delay, None)
+            self.after(delay, "round")
 
     def hold_round(self) -> None:
         """Rounds go on for as long as the robot has a route, or knows a task that it could do."""
         self.replan()
-        discovered = {} if self.tasks_are_announced else self.open_tasks()
-        self.broadcast((self.rows, discovered, self.closed_tasks()))
+        if self.channel_rate is None:
+            self.tell()
+        elif not self.waits_for_channel:
+            # Robots that react to one event would all send at once, and collide (RFC 5148).
+            self.waits_for_channel = True
+            longest = (len(self.neighbours) + 2) * JITTER_BYTES / self.channel_rate
+            self.after(random.Random(f"jitter {self.name} {self.now}").uniform(0, longest), "jitter is over")
         self.is_round_due = False
         if self.route or any(self.is_feasible([task]) for task in self.bids):
             # Robots that plan at one instant each yield to the other's old row, and then all take the free
             # tasks again, for ever. With a jitter, one of them is first.
             jitter = random.Random(f"{self.name} {self.now}").uniform(0.5, 1.5)
             self.resume(jitter * self.period)
+
+    def tell(self) -> None:
+        """Broadcasts what it knows at this moment, however long it has waited for the channel."""
+        discovered = {} if self.tasks_are_announced else self.open_tasks()
+        self.broadcast((self.rows, discovered, self.closed_tasks()))
 
     def replan(self) -> None:
         """Forgets the robots that have been silent for long, and plans."""

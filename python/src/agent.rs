@@ -133,6 +133,17 @@ pub struct Agent {
     pub failure: Option<String>,
 }
 
+impl Agent {
+    /// Keeps a message of the node to itself, and returns the timer that delivers it.
+    pub fn delay(&mut self, message: Message) -> Timer {
+        let number = (0..)
+            .find(|free| !self.delayed.contains_key(free))
+            .expect("there are enough");
+        self.delayed.insert(number, message);
+        Timer(number)
+    }
+}
+
 /// A `Node`. Copies are made when one of them changes.
 #[derive(Clone)]
 struct Object(Option<Arc<Py<PyAny>>>);
@@ -349,12 +360,10 @@ impl Class {
                     }
                 }
                 Effect::After(seconds, content) => {
-                    let number = (0..)
-                        .find(|free| !agent.delayed.contains_key(free))
-                        .expect("there are enough");
-                    agent.delayed.insert(number, self.message(py, content)?);
-                    effects.wake_after((seconds * SECOND as f64).round() as Nanos, Timer(number));
+                    let timer = agent.delay(self.message(py, content)?);
+                    effects.wake_after((seconds * SECOND as f64).round() as Nanos, timer);
                 }
+                Effect::WhenClear(_) => unreachable!("a robot has given this to its radio"),
                 Effect::Note(what) => effects.note(what),
                 Effect::StartTask(job) => effects.start_task(job, 0),
                 Effect::StopTask(job) => effects.stop_task(job, 0),

@@ -105,6 +105,7 @@ impl PythonMissionStrategy {
     /// Gives the node's messages to the radio, for which a broadcast is one transmission.
     fn transmit(
         &self,
+        agent: &mut Agent,
         node: &Bound<'_, Node>,
         robot: &Onboard,
         radio: &mut Radio<Message>,
@@ -120,6 +121,10 @@ impl PythonMissionStrategy {
                 }
                 Effect::Broadcast(content) => {
                     radio.broadcast(self.class.message(node.py(), content)?);
+                }
+                Effect::WhenClear(content) => {
+                    let Timer(timer) = agent.delay(self.class.message(node.py(), content)?);
+                    radio.wake_when_clear(timer);
                 }
                 other => node.borrow_mut().effects.push(other),
             }
@@ -178,7 +183,7 @@ impl MissionStrategy for PythonMissionStrategy {
                 robot
                     .set_route(route)
                     .map_err(|error| PyValueError::new_err(format!("`routes`: {error}")))?;
-                self.transmit(node, robot, radio)
+                self.transmit(agent, node, robot, radio)
             },
         );
         for note in outbox.notes {

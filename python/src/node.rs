@@ -50,6 +50,8 @@ pub enum Effect {
     Broadcast(Py<PyAny>),
     /// A message to itself, after so many seconds.
     After(f64, Py<PyAny>),
+    /// A message to itself, once it is clear to send in a mission.
+    WhenClear(Py<PyAny>),
     /// A price or another value, for the recording.
     Note(EventKind),
     /// A job begins to run here.
@@ -599,6 +601,29 @@ impl Node {
     #[getter]
     fn tasks_are_announced(&self) -> PyResult<bool> {
         Ok(self.robot()?.news().are_announced())
+    }
+
+    /// In a mission, the bytes per second of the radio channel that all robots share; `None` if each
+    /// pair has a link of its own.
+    #[getter]
+    fn channel_rate(&self) -> PyResult<Option<u64>> {
+        Ok(self.robot()?.channel().map(|channel| channel.rate))
+    }
+
+    /// In a mission, how many of this robot's messages from earlier steps wait for the shared channel,
+    /// or are on the air.
+    fn queued_frames(&self) -> PyResult<usize> {
+        Ok(self.robot()?.queued_frames())
+    }
+
+    /// In a mission, delivers a message to this robot itself, as `after` does, once it is clear to
+    /// send: its earlier messages have left, and it has won the shared channel if there is one. What
+    /// it sends then leaves at once, and does not grow stale in a queue.
+    fn when_clear(&mut self, message: &Bound<'_, PyAny>) -> PyResult<()> {
+        self.robot()?;
+        self.effects
+            .push(Effect::WhenClear(copied(message)?.unbind()));
+        Ok(())
     }
 
     /// In a mission, the names of the tasks that this robot knows to be done or expired.

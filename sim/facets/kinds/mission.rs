@@ -37,6 +37,7 @@ impl Kind for MissionKind {
                 "in a mission, strategies cope with loss by themselves; use `raw`",
             ));
         }
+        huddle_runtime::world::can_run(plan)?;
         self.table.entry(plan)?.description.supports(plan)
     }
 

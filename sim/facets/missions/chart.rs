@@ -1,11 +1,12 @@
-//! The charts of a mission: the trajectories, the progress, and the schedule as it was driven.
+//! The charts of a mission: the trajectories, the progress, the schedule as it was driven, and the
+//! load of a shared channel.
 
 use huddle_chart::{Chart, heading};
 use huddle_missions::log::VisitOutcome;
 use huddle_record::Recording;
 use itertools::Itertools;
 
-use super::record::{MissionRecord, Progress, RobotRecord, VisitRecord};
+use super::record::{ChannelRow, MissionRecord, Progress, RobotRecord, VisitRecord};
 use super::screen;
 use crate::axis::Axis;
 use crate::geometry::{Area, Point, point};
@@ -15,12 +16,13 @@ use crate::routes::map::{begin_plot, draw_robot, draw_task, robot_color};
 use crate::scene::Scene;
 use crate::style::{self, Color, LABEL};
 use crate::views::chart::stitching::labels::Labels;
-use crate::wording::{count, counted};
+use crate::wording::{count, counted, milliseconds};
 
 pub const ALL: &[Chart] = &[
     Chart::new("trajectories", trajectories),
     Chart::new("progress", progress),
     Chart::new("visits", visits),
+    Chart::new("channel", channel),
 ];
 
 /// The most robots that get a row in the schedule.
@@ -260,6 +262,48 @@ fn progress(recording: &Recording, width: f64) -> Option<Scene> {
     };
     panel("Open tasks", |row| row.open, style::BLUE);
     panel("Tasks held twice", |row| row.held_twice, style::VERMILLION);
+    Some(heading::end(scene, None::<&str>))
+}
+
+fn channel(recording: &Recording, width: f64) -> Option<Scene> {
+    let reading = "The channel is busy for a robot while it hears or sends a frame.";
+    let (mission, mut scene) = begin(recording, width, reading)?;
+    let rows = &mission.channel;
+    let interval = rows
+        .get(1)
+        .map_or(mission.ended_ms, |second| second.time_ms)
+        - rows.first()?.time_ms;
+    let series =
+        |value: fn(&ChannelRow) -> f64| rows.iter().map(move |row| (row.time_ms, value(row)));
+    let interval = milliseconds(interval);
+
+    let title = format!("Busy share of each {interval}, in %");
+    let area = wide_panel(&mut scene, &title, 150.0);
+    let busiest = series(|row| 100.0 * row.busiest);
+    let peak = busiest.clone().map(|(_, share)| share).fold(1.0, f64::max);
+    // A channel that is nearly full is drawn against its limit.
+    let shares = Axis::whole([0.0, if peak > 50.0 { 100.0 } else { peak }]);
+    let plot = Plot::new(&mut scene, area, time_axis(mission), shares);
+    scene.line(plot.steps(busiest, mission.ended_ms), 1.8, style::BLUE);
+    let mean = series(|row| 100.0 * row.mean);
+    scene.line(plot.steps(mean, mission.ended_ms), 1.2, style::INK);
+    scene.height = plot.draw_axis_below(&mut scene);
+    let above = scene.row(4.0);
+    let mut legend = Legend::below(&mut scene, above);
+    legend.add_color("busiest robot", style::BLUE);
+    legend.add_color("mean of all robots", style::INK);
+
+    let title = format!("Messages lost in collisions, in each {interval}");
+    let area = wide_panel(&mut scene, &title, 150.0);
+    let collisions = series(|row| row.collisions as f64);
+    let counts = Axis::whole(collisions.clone().map(|(_, count)| count).chain([0.0, 1.0]));
+    let plot = Plot::new(&mut scene, area, time_axis(mission), counts);
+    scene.line(
+        plot.steps(collisions, mission.ended_ms),
+        1.8,
+        style::VERMILLION,
+    );
+    scene.height = plot.draw_axis_below(&mut scene);
     Some(heading::end(scene, None::<&str>))
 }
 

@@ -29,7 +29,7 @@ use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
 use super::contacts::{Contact, Contacts, Span};
-use super::messages::{Message, Messages};
+use super::messages::{Fate, Message, Messages};
 use super::record::{Cause, Duplicate, MissionRecord};
 
 /// More robots in one sentence are only counted.
@@ -288,7 +288,8 @@ impl History<'_> {
         let mut sent = Vec::new();
         for source in sources {
             let messages = self.messages.between(source.robot, to).iter();
-            let messages = messages.filter(|it| source.time.contains(&it.sent) && it.at < deadline);
+            let messages = messages
+                .filter(|it| it.at < deadline && source.time.contains(&self.written_at(it)));
             sent.extend(messages.map(|it| (source.robot, it)));
         }
         // Strategies repeat what is not confirmed, so the last message was the last chance.
@@ -298,7 +299,8 @@ impl History<'_> {
         let from = self.names(sent.iter().map(|(from, _)| *from));
         let to = self.name(to);
         let all = counted(sent.len() as u64, "message");
-        let heard = sent.iter().filter(|(_, it)| !it.is_lost).count() as u64;
+        let with_fate = |fate| sent.iter().filter(|(_, it)| it.fate == fate).count() as u64;
+        let heard = with_fate(Fate::Delivered);
         let got = format!("{to} got {} of {all} from {from}", count(heard));
         let text = match cause {
             Cause::Lost if sent.len() == 1 => {
@@ -306,6 +308,13 @@ impl History<'_> {
             }
             Cause::Lost if heard == 0 => format!("all {all} from {from} to {to} were lost"),
             Cause::Lost => format!("{got}, and the last was lost"),
+            Cause::Collision if sent.len() == 1 => {
+                format!("the only message from {from} to {to} collided with another frame")
+            }
+            Cause::Collision if with_fate(Fate::Collided) == sent.len() as u64 => {
+                format!("all {all} from {from} to {to} collided with other frames")
+            }
+            Cause::Collision => format!("{got}, and the last collided with another frame"),
             Cause::CutOff => format!("{got}, and was cut off when the last was sent"),
             Cause::Down => format!("{got}, and was down when the last came"),
             _ => format!("{got}, but that did not keep it away"),
@@ -313,11 +322,18 @@ impl History<'_> {
         Some(Gap::new(cause, text))
     }
 
+    /// When a robot wrote a message. It has no later news, however long it waited for the channel.
+    fn written_at(&self, message: &Message) -> Nanos {
+        let queued_at = self.log.radio.queued_at.get(&message.transmission);
+        queued_at.copied().unwrap_or(message.sent)
+    }
+
     /// Why a message was without effect.
     fn fate(&self, from: ContainerId, to: ContainerId, message: &Message) -> Cause {
         let container = &self.briefing.instance.container;
         match self.faults.zip(container.link(from, to)) {
-            _ if !message.is_lost => Cause::NotHeeded,
+            _ if message.fate == Fate::Delivered => Cause::NotHeeded,
+            _ if message.fate == Fate::Collided => Cause::Collision,
             Some((faults, link)) if faults.is_cut(container, link, message.sent, message.at) => {
                 Cause::CutOff
             }

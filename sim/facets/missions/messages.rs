@@ -17,10 +17,21 @@ const MAX_MESSAGES: usize = 5_000_000;
 /// A message that has arrived, or would have.
 #[derive(Clone, Copy, Debug)]
 pub struct Message {
+    /// The number of its transmission.
+    pub transmission: u32,
     pub sent: Nanos,
     /// When it was delivered, or lost.
     pub at: Nanos,
-    pub is_lost: bool,
+    pub fate: Fate,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Fate {
+    Delivered,
+    /// Another frame on the shared channel destroyed it.
+    Collided,
+    /// It was lost in any other way.
+    Lost,
 }
 
 /// The messages of one directed link.
@@ -28,7 +39,7 @@ pub struct Message {
 struct Link {
     /// In the order of their arrivals.
     messages: Vec<Message>,
-    /// When each was sent that is still on its way, and its bytes.
+    /// When each was sent that is still on its way, and the number of its transmission.
     in_flight: VecDeque<(Nanos, u32)>,
 }
 
@@ -52,36 +63,56 @@ impl Messages {
     /// When each delivered message has arrived, with its sender and its receiver, in any order.
     pub fn deliveries(&self) -> impl Iterator<Item = (Nanos, [ContainerId; 2])> {
         self.links.iter().flat_map(|(ends, link)| {
-            let delivered = link.messages.iter().filter(|it| !it.is_lost);
+            let delivered = link.messages.iter().filter(|it| it.fate == Fate::Delivered);
             delivered.map(|it| (it.at, *ends))
         })
     }
 
-    fn arrive(&mut self, ends: [ContainerId; 2], at: Nanos, bytes: u32, is_lost: bool) {
+    fn arrive(&mut self, ends: [ContainerId; 2], at: Nanos, transmission: u32, fate: Fate) {
         if self.kept == MAX_MESSAGES {
             self.missing_from = Some(at);
             return;
         }
-        // Events do not name their messages, so it is taken to be the oldest of its size.
         let link = self.links.entry(ends).or_default();
-        let position = link.in_flight.iter().position(|(_, size)| *size == bytes);
-        let departure = link.in_flight.remove(position.unwrap_or(0));
+        let position = link
+            .in_flight
+            .iter()
+            .position(|(_, number)| *number == transmission);
+        let departure = position.and_then(|position| link.in_flight.remove(position));
         let sent = departure.map_or(at, |(sent, _)| sent);
-        link.messages.push(Message { sent, at, is_lost });
+        link.messages.push(Message {
+            transmission,
+            sent,
+            at,
+            fate,
+        });
         self.kept += 1;
     }
 }
 
 impl Observer for Messages {
     fn observe(&mut self, &Event { at, node, kind }: &Event) -> io::Result<()> {
+        let Some(number) = kind.transmission().filter(|_| self.missing_from.is_none()) else {
+            return Ok(());
+        };
         match kind {
-            _ if self.missing_from.is_some() => {}
-            EventKind::Sent { to, bytes, .. } | EventKind::Duplicated { to, bytes, .. } => {
+            EventKind::Sent { to, .. } | EventKind::Duplicated { to, .. } => {
                 let link = self.links.entry([node, to]).or_default();
-                link.in_flight.push_back((at, bytes));
+                link.in_flight.push_back((at, number));
             }
-            EventKind::Delivered { from, bytes, .. } => self.arrive([from, node], at, bytes, false),
-            EventKind::Lost { to, bytes, .. } => self.arrive([node, to], at, bytes, true),
+            EventKind::Delivered { from, .. } => {
+                self.arrive([from, node], at, number, Fate::Delivered);
+            }
+            EventKind::Lost {
+                to, is_collision, ..
+            } => {
+                let fate = if is_collision {
+                    Fate::Collided
+                } else {
+                    Fate::Lost
+                };
+                self.arrive([node, to], at, number, fate);
+            }
             _ => {}
         }
         Ok(())

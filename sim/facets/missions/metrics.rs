@@ -3,7 +3,7 @@
 use huddle_missions::mission_of;
 use huddle_problem::metric::Aspect::Completion;
 use huddle_problem::metric::Better::{Less, More};
-use huddle_problem::metric::Unit::{Count, Credits, Milliseconds};
+use huddle_problem::metric::Unit::{Bytes, Count, Credits, Milliseconds, Share};
 use huddle_problem::metric::{Group, Section, main, metric};
 
 /// The metrics of runs with a mission.
@@ -81,8 +81,42 @@ const OUTCOME: Group = Group {
             Less,
             "the most transmissions of any one robot",
         ),
+        main(
+            "transmitted_bytes",
+            "transmitted bytes",
+            Bytes,
+            Less,
+            "the bytes of all transmissions, without the overhead of frames; `bytes` counts a \
+             broadcast once for each receiver",
+        ),
+        metric(
+            "unsent_bytes",
+            "unsent bytes",
+            Bytes,
+            Less,
+            "the bytes of the transmissions that never left a queue: it was full, its robot went \
+             down, or the mission ended",
+        ),
+        metric(
+            "frame_collisions",
+            "frame collisions",
+            Count,
+            Less,
+            "the receptions that were lost to other frames, also to those of the receiver",
+        )
+        .or_none(NO_CHANNEL),
+        metric(
+            "channel_busy",
+            "busy share of the channel",
+            Share,
+            Less,
+            "the largest share of the mission in which a robot hears or sends a frame",
+        )
+        .or_none(NO_CHANNEL),
     ],
 };
+
+const NO_CHANNEL: &str = "robots share no channel";
 
 const NONE_DONE: &str = "no task is done";
 

@@ -135,7 +135,7 @@ impl Results for Missions {
         }
         let briefing = Briefing::of(&outcome.run);
         let record = explained_record(outcome, log);
-        tables::write(files.folder, briefing, log, &record.progress)?;
+        tables::write(files.folder, briefing, log, &record)?;
         write_json(&files.folder.join(MissionRecord::FILE_NAME), &record)?;
         let animation = animation::svg(&record.since_start());
         write_file(&files.folder.join(animation::FILE_NAME), |file| {

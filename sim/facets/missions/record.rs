@@ -48,6 +48,19 @@ pub struct MissionSummary {
     /// The most of them that any one node has sent; `None` in a run of 0.2.0.
     #[serde(default)]
     pub most_transmissions: Option<u64>,
+    /// The bytes of all transmissions; `None` in a run of 0.3.0.
+    #[serde(default)]
+    pub transmitted_bytes: Option<u64>,
+    /// The bytes of those that never left a queue; `None` in a run of 0.3.0.
+    #[serde(default)]
+    pub unsent_bytes: Option<u64>,
+    /// The receptions that were lost to other frames; `None` without a shared channel.
+    #[serde(default)]
+    pub frame_collisions: Option<u64>,
+    /// The largest share of time in which a node hears or sends a frame; `None` without a shared
+    /// channel.
+    #[serde(default)]
+    pub channel_busy: Option<f64>,
 }
 
 /// `mission.json`: what the charts and the replay show.
@@ -75,6 +88,22 @@ pub struct MissionRecord {
     pub visits: Vec<VisitRecord>,
     /// The counts of tasks, whenever one changes.
     pub progress: Vec<Progress>,
+    /// The load of the shared channel over time, if there is one.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub channel: Vec<ChannelRow>,
+}
+
+/// A row of `channel.csv`: an interval that lasts until the next row, or the end of the mission.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct ChannelRow {
+    /// When it begins.
+    pub time_ms: f64,
+    /// The largest share of it in which a node hears or sends a frame.
+    pub busiest: f64,
+    /// The mean of these shares.
+    pub mean: f64,
+    /// The receptions that are lost to other frames.
+    pub collisions: u64,
 }
 
 /// Links that carry no messages for some time, even if their ends are in range.
@@ -172,6 +201,8 @@ pub enum Cause {
     CutOff,
     /// All messages that could have carried it were lost, or the last one.
     Lost,
+    /// The last message that could have carried it collided with another frame.
+    Collision,
     /// A robot was down when it could have passed, or forgot it in a crash.
     Down,
     /// A link worked, but nothing was sent on it in time.
@@ -231,6 +262,7 @@ impl MissionRecord {
             times.extend(chain(ends, &mut visit.started_ms));
         }
         times.extend(self.progress.iter_mut().map(|row| &mut row.time_ms));
+        times.extend(self.channel.iter_mut().map(|row| &mut row.time_ms));
         for time in times {
             *time = (*time - start_ms).max(0.0);
         }

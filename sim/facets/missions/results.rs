@@ -13,7 +13,7 @@ use huddle_record::jobs::Quantiles;
 use itertools::Itertools;
 
 use super::record::{
-    Cut, MissionRecord, MissionSummary, Progress, RobotRecord, TaskRecord, VisitRecord,
+    ChannelRow, Cut, MissionRecord, MissionSummary, Progress, RobotRecord, TaskRecord, VisitRecord,
 };
 use crate::routes::limits::RouteLimits;
 use crate::{milliseconds, percentile};
@@ -90,7 +90,11 @@ pub fn summarise(briefing: &Briefing, log: &MissionLog) -> MissionSummary {
         team_wait_ms: (!team_waits.is_empty())
             .then(|| team_waits.iter().sum::<f64>() / team_waits.len() as f64),
         transmissions: log.transmissions,
-        most_transmissions: log.transmissions_by_node.iter().copied().max(),
+        most_transmissions: log.radio.transmissions_by_node.iter().copied().max(),
+        transmitted_bytes: Some(log.radio.transmitted_bytes),
+        unsent_bytes: Some(log.radio.unsent_bytes),
+        frame_collisions: log.channel.as_ref().map(|channel| channel.collisions),
+        channel_busy: log.channel.as_ref().map(|channel| channel.busy),
     }
 }
 
@@ -174,7 +178,19 @@ pub fn record(briefing: &Briefing, log: &MissionLog, run: &Run) -> MissionRecord
             .collect(),
         visits: log.visits.iter().map(visit).collect(),
         progress: progress(briefing, log, &closings),
+        channel: channel_load(log),
     }
+}
+
+fn channel_load(log: &MissionLog) -> Vec<ChannelRow> {
+    let intervals = log.channel.iter().flat_map(|channel| &channel.load);
+    let rows = intervals.map(|load| ChannelRow {
+        time_ms: milliseconds(load.from),
+        busiest: load.busiest,
+        mean: load.mean,
+        collisions: load.collisions,
+    });
+    rows.collect()
 }
 
 /// The links that have failed by a time, together if they are down for the same time.

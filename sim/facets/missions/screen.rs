@@ -77,17 +77,35 @@ pub fn add_rows(rows: &mut Rows, summary: &Summary, mission: &MissionSummary) {
         "in vain",
         [counted(mission.duplicate_visits, "duplicate visit") + &late],
     );
+    rows.add("radio", radio(summary, mission));
+    let channel = mission.channel_busy.zip(mission.frame_collisions);
+    let channel = channel.map(|(busy, collisions)| {
+        format!(
+            "busy for up to {} of the time; {} lost in collisions",
+            Unit::Share.text(busy),
+            counted(collisions, "message")
+        )
+    });
+    rows.add("channel", channel);
+}
+
+/// What was sent, and what was not.
+fn radio(summary: &Summary, mission: &MissionSummary) -> Vec<String> {
+    let size = mission
+        .transmitted_bytes
+        .map(|it| format!(" of {}", bytes(it)));
     let lost = only_if(
         summary.messages_lost > 0,
         format!(", {} lost", count(summary.messages_lost)),
     );
-    rows.add(
-        "radio",
-        [format!(
-            "{}; by receiver, {} of {}{lost}",
-            counted(mission.transmissions, "transmission"),
-            counted(summary.messages, "message"),
-            bytes(summary.bytes)
-        )],
+    let sent = format!(
+        "{}{}; by receiver, {} of {}{lost}",
+        counted(mission.transmissions, "transmission"),
+        size.unwrap_or_default(),
+        counted(summary.messages, "message"),
+        bytes(summary.bytes)
     );
+    let unsent = mission.unsent_bytes.filter(|it| *it > 0);
+    let unsent = unsent.map(|it| format!("{} more never left a queue", bytes(it)));
+    [sent].into_iter().chain(unsent).collect()
 }

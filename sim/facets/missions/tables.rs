@@ -1,4 +1,4 @@
-//! The tables of a mission: `trajectories.csv`, `visits.csv` and `progress.csv`.
+//! The tables of a mission: `trajectories.csv`, `visits.csv`, `progress.csv` and `channel.csv`.
 
 use std::io;
 use std::path::Path;
@@ -8,7 +8,7 @@ use huddle_missions::log::MissionLog;
 use huddle_record::file::write_rows;
 use serde::Serialize;
 
-use super::record::Progress;
+use super::record::MissionRecord;
 use crate::milliseconds;
 
 #[derive(Default, Serialize)]
@@ -42,7 +42,7 @@ pub fn write(
     folder: &Path,
     briefing: &Briefing,
     log: &MissionLog,
-    progress: &[Progress],
+    record: &MissionRecord,
 ) -> io::Result<()> {
     let container = &briefing.instance.container;
     let waypoints = container
@@ -89,5 +89,11 @@ pub fn write(
         outcome: visit.outcome.name(),
     });
     write_rows(&folder.join("visits.csv"), visits)?;
-    write_rows(&folder.join("progress.csv"), progress.iter().copied())
+    if !record.channel.is_empty() {
+        write_rows(&folder.join("channel.csv"), record.channel.iter().copied())?;
+    }
+    write_rows(
+        &folder.join("progress.csv"),
+        record.progress.iter().copied(),
+    )
 }

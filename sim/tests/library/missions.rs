@@ -1,5 +1,6 @@
 //! Missions: what robots do is judged from the tables of their runs.
 
+mod channel;
 mod ending;
 mod judge;
 mod magnitudes;

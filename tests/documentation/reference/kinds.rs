@@ -137,6 +137,7 @@ const PROBES: &[(&str, &str)] = &[
         "network.reordering={share: 0.5, delay: 5ms}",
     ),
     ("network.bandwidth", "network.bandwidth=10kB/s"),
+    ("network.channel", "network.channel={rate: 10kB/s}"),
     (
         "network.links",
         "network.links=[{from: A, to: B, latency: 7ms}]",

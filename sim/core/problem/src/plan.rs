@@ -131,6 +131,7 @@ impl Plan {
             && self.network.processing.is_constant()
             && !self.network.impairment.is_unreliable()
             && self.network.impairment.reordering_delay().is_none()
+            && self.network.impairment.channel.is_none()
             && self
                 .network
                 .impairment

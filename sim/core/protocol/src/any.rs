@@ -360,6 +360,10 @@ impl<M: Serializable> Effects<M> for ErasingEffects<'_> {
         self.0.send(neighbour, AnyValue::new(message));
     }
 
+    fn broadcast(&mut self, neighbours: &[usize], message: M) {
+        self.0.broadcast(neighbours, AnyValue::new(message));
+    }
+
     fn wake_after(&mut self, delay: Nanos, timer: Timer) {
         self.0.wake_after(delay, timer);
     }

@@ -200,6 +200,17 @@ pub trait Effects<M> {
     /// Sends a message to a neighbour, given by its position in [`Local::links`].
     fn send(&mut self, neighbour: usize, message: M);
 
+    /// Sends a message to all these neighbours, which are those within range. In a run with a world,
+    /// that is one transmission.
+    fn broadcast(&mut self, neighbours: &[usize], message: M)
+    where
+        M: Clone,
+    {
+        for neighbour in neighbours {
+            self.send(*neighbour, message.clone());
+        }
+    }
+
     /// Sets a timer, which comes back as [`Input::Timer`]. Timers cannot be cancelled.
     fn wake_after(&mut self, delay: Nanos, timer: Timer);
 
@@ -245,6 +256,13 @@ pub trait Effects<M> {
 impl<M> Effects<M> for &mut dyn Effects<M> {
     fn send(&mut self, neighbour: usize, message: M) {
         (**self).send(neighbour, message);
+    }
+
+    fn broadcast(&mut self, neighbours: &[usize], message: M)
+    where
+        M: Clone,
+    {
+        (**self).broadcast(neighbours, message);
     }
 
     fn wake_after(&mut self, delay: Nanos, timer: Timer) {

@@ -54,7 +54,9 @@ impl Ending {
              to them."
                 .to_owned()
         });
-        let overload = (is_cut_short && backlog > SECOND && backlog > slow_hop(plan)).then(|| {
+        // A world ends its run whatever is still queued.
+        let can_leave_queues = is_cut_short || environment.world.is_some();
+        let overload = (can_leave_queues && is_overload(backlog, plan)).then(|| {
             let backlog = milliseconds(backlog as f64 / MILLISECOND as f64);
             format!(
                 "The network is overloaded: at the end, the queue of a link or a node was \
@@ -63,6 +65,11 @@ impl Ending {
         });
         limit.into_iter().chain(unreached).chain(overload)
     }
+}
+
+/// Whether a message that waits this long in a queue shows that the network is overloaded.
+pub fn is_overload(wait: Nanos, plan: &Plan) -> bool {
+    wait > SECOND && wait > slow_hop(plan)
 }
 
 /// Says that a run has reached its time limit.

@@ -12,6 +12,7 @@ mod driven;
 mod inbox;
 mod jobs;
 mod links;
+mod radio;
 mod tasks;
 mod world;
 
@@ -27,7 +28,7 @@ use self::inbox::Inbox;
 use self::jobs::NodeJobs;
 pub use self::jobs::NumberedClient;
 pub use self::links::sending_time;
-use self::links::{Arrival, Links};
+use self::links::{Arrival, Envelope, Links};
 use crate::client::ClientInput;
 use crate::environment::Environment;
 use crate::jobs::{Dated, Entry};
@@ -44,7 +45,8 @@ pub struct Key {
     pub receiver: ContainerId,
     /// The receiver itself for timers and starts.
     pub sender: ContainerId,
-    /// Number among the events from this sender to this receiver.
+    /// Number among the events from this sender to this receiver. In a run with a world, a message
+    /// has the number of its transmission, which rises in the same order.
     pub number: u32,
     /// The [slot](Environment::slots) of the receiver, which tells its shard and its place there.
     pub slot: u32,
@@ -72,6 +74,11 @@ impl Key {
             number: u32::MAX,
             slot: u32::MAX,
         }
+    }
+
+    /// The number of the transmission, if this is the key of a message.
+    fn transmission(self, environment: &Environment) -> Option<u32> {
+        environment.world.is_some().then_some(self.number)
     }
 
     /// The first event that the node in this slot causes itself.
@@ -350,7 +357,8 @@ impl<S: Protocol> Nodes<S> {
         self.inboxes.iter().flat_map(Inbox::iter)
     }
 
-    /// How long the busiest link or node needs for the messages that wait for it.
+    /// How long the busiest link or node needs for the messages that wait for it. A world watches
+    /// the queues of links by itself.
     pub fn backlog(&self, environment: &Environment, now: Nanos) -> Nanos {
         let waiting = self
             .inboxes
@@ -359,10 +367,11 @@ impl<S: Protocol> Nodes<S> {
             .max()
             .unwrap_or(0);
         let processing = waiting as f64 * environment.plan.network.processing.mean();
-        self.links
-            .all_free_at()
-            .saturating_sub(now)
-            .max(processing as Nanos)
+        let sending = match environment.world {
+            Some(_) => 0,
+            None => self.links.all_free_at().saturating_sub(now),
+        };
+        sending.max(processing as Nanos)
     }
 
     /// Schedules an event that the receiver of this key causes itself, at the time of the key.
@@ -433,7 +442,7 @@ impl<S: Protocol> Nodes<S> {
             _ => self.deliver(protocol, environment, now, scheduled),
         }
         self.serve_clients(protocol, environment, key);
-        self.follow_world(environment, now);
+        self.follow_world(protocol, environment, now);
     }
 
     /// Lets the receiver of an event process the next message that waits for it, if any.
@@ -499,6 +508,7 @@ impl<S: Protocol> Nodes<S> {
                             bytes,
                             hops,
                             topic,
+                            transmission: key.transmission(environment),
                         },
                     );
                 }
@@ -509,7 +519,7 @@ impl<S: Protocol> Nodes<S> {
                 (
                     StepKind::Delivery {
                         neighbour,
-                        number: number + 1,
+                        number: number.wrapping_add(1),
                     },
                     input,
                 )
@@ -547,8 +557,13 @@ impl<S: Protocol> Nodes<S> {
             };
             self.report.log(key, Entry::LostForGood(about));
         }
-        let to = lost.key.receiver;
-        let event = EventKind::Lost { to, bytes, kind };
+        let event = EventKind::Lost {
+            to: lost.key.receiver,
+            bytes,
+            kind,
+            transmission: lost.key.transmission(environment),
+            is_collision: false,
+        };
         self.report.note(environment, now, lost.key.sender, event);
     }
 
@@ -570,6 +585,8 @@ impl<S: Protocol> Nodes<S> {
                 return;
             }
             world.apply_fault(node, step);
+            drop(world);
+            self.follow_channel(protocol, environment, now);
         }
         let disturb = |nodes: &mut Self, how| nodes.step(protocol, environment, key, how);
         match step {
@@ -653,7 +670,7 @@ impl<S: Protocol> Nodes<S> {
             }
         }
         self.serve_clients(protocol, environment, key);
-        self.follow_world(environment, now);
+        self.follow_world(protocol, environment, now);
         self.report.mark_change(now);
     }
 
@@ -746,19 +763,62 @@ struct NodeEffects<'a, S: Protocol> {
     has_changed_a_job: bool,
 }
 
-impl<S: Protocol> Effects<S::Message> for NodeEffects<'_, S> {
-    fn send(&mut self, neighbour: usize, message: S::Message) {
-        let link = self.state.first_link + neighbour as u32;
-        let bytes = self.protocol.wire_bytes(&message);
-        let topic = self.protocol.topic(&message);
+impl<S: Protocol> NodeEffects<'_, S> {
+    /// The envelope of a message that the node sends now.
+    #[inline]
+    fn envelope(&self, message: &S::Message) -> Envelope {
+        Envelope {
+            topic: self.protocol.topic(message),
+            bytes: self.protocol.wire_bytes(message),
+            hops: self.state.hops + 1,
+            transmission: None,
+            sent_at: self.now,
+        }
+    }
+
+    /// Counts and notes a message to a node.
+    #[inline]
+    fn report_sent(
+        &mut self,
+        to: ContainerId,
+        topic: Topic,
+        bytes: u32,
+        transmission: Option<u32>,
+    ) {
         let kind = topic.kind;
-        self.report.mark_message(self.now, kind);
-        let (used, (original, copy)) = self.links.send(
+        let report = &mut *self.report;
+        report.mark_message(self.now, kind);
+        report.traffic.send(kind, bytes);
+        report.peak = report.peak.max(Some(report.traffic.balance()));
+        let sent = EventKind::Sent {
+            to,
+            bytes,
+            kind,
+            transmission,
+        };
+        report.note(self.environment, self.now, self.node, sent);
+    }
+
+    /// Sends a message on the link at this position.
+    #[inline]
+    fn send_on(&mut self, link: u32, envelope: Envelope, message: S::Message) {
+        let to = self.links.target(link);
+        self.report_sent(to, envelope.topic, envelope.bytes, envelope.transmission);
+        self.carry(link, envelope, message);
+    }
+
+    /// Schedules the arrival or the loss of a message that has been reported as sent.
+    #[inline]
+    fn carry(&mut self, link: u32, envelope: Envelope, message: S::Message) {
+        let Envelope {
+            topic, bytes, hops, ..
+        } = envelope;
+        let (used, (original, copy)) = self.links.carry(
             self.environment,
             self.report,
             (self.node, self.now),
             link,
-            (kind, bytes),
+            envelope,
         );
         self.log_message(&message, (topic, bytes), (link, used.sent));
         let slot = self.links.slot_of_target(link);
@@ -767,7 +827,7 @@ impl<S: Protocol> Effects<S::Message> for NodeEffects<'_, S> {
                 at,
                 receiver: used.target,
                 sender: self.node,
-                number: used.sent,
+                number: envelope.transmission.unwrap_or(used.sent),
                 slot,
             },
             event: if is_lost {
@@ -775,7 +835,7 @@ impl<S: Protocol> Effects<S::Message> for NodeEffects<'_, S> {
             } else {
                 Pending::Delivery {
                     neighbour: used.back,
-                    hops: self.state.hops + 1,
+                    hops,
                     message,
                 }
             },
@@ -784,6 +844,26 @@ impl<S: Protocol> Effects<S::Message> for NodeEffects<'_, S> {
             self.scheduled.push(delivery(copy, message.clone()));
         }
         self.scheduled.push(delivery(original, message));
+    }
+}
+
+impl<S: Protocol> Effects<S::Message> for NodeEffects<'_, S> {
+    fn send(&mut self, neighbour: usize, message: S::Message) {
+        let link = self.state.first_link + neighbour as u32;
+        if let Some(shared) = &self.environment.world {
+            let to = self.links.target(link);
+            return self.transmit(shared, Some(to), &[neighbour], message);
+        }
+        self.send_on(link, self.envelope(&message), message);
+    }
+
+    fn broadcast(&mut self, neighbours: &[usize], message: S::Message) {
+        if let Some(shared) = &self.environment.world {
+            return self.transmit(shared, None, neighbours, message);
+        }
+        for neighbour in neighbours {
+            self.send(*neighbour, message.clone());
+        }
     }
 
     fn wake_after(&mut self, delay: Nanos, timer: Timer) {

@@ -191,10 +191,13 @@ pub fn rounds(loss: f64, chance: f64) -> u64 {
     }
 }
 
-/// How long some bytes take to leave on the slowest link.
+/// How long some bytes take to leave on the slowest link, or on a free shared channel.
 pub fn sending(plan: &Plan, bytes: u64) -> Nanos {
-    plan.network
-        .impairment
+    let impairment = &plan.network.impairment;
+    if let Some(channel) = impairment.channel {
+        return channel.airtime(bytes);
+    }
+    impairment
         .min_bandwidth()
         .map_or(0, |least| sending_time(bytes, least))
 }

@@ -12,21 +12,26 @@
 //! alarm for the world's next change. So both drivers need only one more kind of event.
 //!
 //! The container has every link that may ever exist. Agents keep their memory, whatever they
-//! perceive, and no transport lies between them and the network.
+//! perceive, and no transport lies between them and the network. If nodes share a channel, their
+//! messages pass through the world as [frames](Frame) before they take their links.
+
+mod transmission;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU32, Ordering};
 
 use huddle_problem::event::Observer;
 use huddle_problem::faults::Step;
 use huddle_problem::model::ContainerId;
 use huddle_problem::outcome::Outcome;
-use huddle_problem::plan::{Nanos, RuntimeKind, Start};
+use huddle_problem::plan::{Nanos, Plan, RuntimeKind, Start};
 use huddle_problem::run::Run;
 use huddle_problem::sections::Sections;
 use huddle_protocol::{AnyProtocol, Signal};
 use parking_lot::Mutex;
 
+pub use self::transmission::{AirEvent, Departure, Frame, Reception, Transmission};
 use crate::ending::Ended;
 use crate::environment::Environment;
 use crate::nodes::Driven;
@@ -56,6 +61,15 @@ pub trait World: Send {
     /// The length of the link between two nodes; `None` while it carries no messages.
     fn link_length(&self, from: ContainerId, to: ContainerId) -> Option<f64>;
 
+    /// Takes note of a transmission on links of their own, with one departure for each receiver.
+    fn note_transmission(&mut self, transmission: Transmission, departures: Vec<Departure>);
+
+    /// Gives a frame to the radio of its sender, if the plan has a shared channel.
+    fn transmit(&mut self, frame: Frame);
+
+    /// What has happened on that channel since the last call.
+    fn take_air_events(&mut self) -> Vec<AirEvent>;
+
     /// Whether something has happened since the last call at which a follower's step should end.
     fn take_milestone(&mut self) -> bool;
 
@@ -74,9 +88,15 @@ pub(crate) struct SharedWorld {
     pub world: Mutex<Box<dyn World>>,
     /// The moments for which an alarm is set.
     alarms: Mutex<BTreeSet<Nanos>>,
+    transmissions: AtomicU32,
 }
 
 impl SharedWorld {
+    /// The number of a new transmission.
+    pub fn next_transmission(&self) -> u32 {
+        self.transmissions.fetch_add(1, Ordering::Relaxed)
+    }
+
     /// The moment for which an alarm must be set, unless one rings by the world's next change.
     pub fn missing_alarm(&self, now: Nanos) -> Option<Nanos> {
         let mut alarms = self.alarms.lock();
@@ -92,10 +112,26 @@ impl SharedWorld {
     }
 }
 
+/// Whether the runtime of a plan can drive a world with its network.
+///
+/// # Errors
+/// If live actors should share a channel.
+pub fn can_run(plan: &Plan) -> Result<(), Unsupported> {
+    if plan.network.impairment.channel.is_some() && plan.run.runtime == RuntimeKind::Live {
+        return Err(Unsupported::at(
+            "network.channel",
+            "a shared channel needs simulated time: a fraction of a slot decides whether frames \
+             collide, and live actors are late by milliseconds; use the runtime `virtual`",
+        ));
+    }
+    Ok(())
+}
+
 /// Runs a protocol until its world is over, or until nothing can happen any more.
 ///
 /// # Errors
-/// If an agent or the observer fails, or several processes should simulate the run.
+/// If an agent or the observer fails, several processes should simulate the run, or
+/// [`can_run`] refuses it.
 pub fn run(
     protocol: AnyProtocol,
     world: Box<dyn World>,
@@ -106,6 +142,7 @@ pub fn run(
     if control.peers().is_some() {
         return Err(Unsupported::WorldInSeveralProcesses.into());
     }
+    can_run(&run.plan)?;
     let mut environment = Environment::new(run);
     // Any node can perceive something, so none waits to be woken by a message.
     environment.plan.bidding.start = Start::default();
@@ -113,6 +150,7 @@ pub fn run(
     environment.world = Some(SharedWorld {
         world: Mutex::new(world),
         alarms: Mutex::default(),
+        transmissions: AtomicU32::new(0),
     });
     let observers = Observers::default();
     let (outcome, _) = match run.plan.run.runtime {

@@ -35,6 +35,7 @@ const SENT: EventKind = EventKind::Sent {
     to: ContainerId(1),
     bytes: 9,
     kind: MessageKind::Bids,
+    transmission: None,
 };
 const TOPIC: Topic = Topic {
     kind: MessageKind::Bids,
@@ -45,6 +46,7 @@ const DELIVERED: EventKind = EventKind::Delivered {
     bytes: 9,
     hops: 1,
     topic: TOPIC,
+    transmission: None,
 };
 
 fn bid(version: u32) -> EventKind {
@@ -150,6 +152,8 @@ fn silence_with_a_message_in_flight_or_followed_by_an_event_is_found() {
         to: ContainerId(1),
         bytes: 9,
         kind: MessageKind::Bids,
+        transmission: None,
+        is_collision: false,
     };
     assert_eq!(broken(&[(0, 0, SENT), (0, 0, lost)]), [""; 0]);
 }

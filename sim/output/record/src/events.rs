@@ -16,6 +16,8 @@
 //! | `hops` | unsigned 32 bits, nullable | length of the causal chain that ends in a `delivered` message |
 //! | `fingerprint` | unsigned 64 bits, nullable | fingerprint of the shared state after `state_changed` |
 //! | `message` | string, nullable | what a message says: [`MessageKind::name`](huddle_problem::event::MessageKind::name) |
+//! | `transmission` | unsigned 32 bits, nullable | in a mission, the number that all rows of one transmission share |
+//! | `cause` | string, nullable | `collision`, if that is why a message is `lost` |
 //!
 //! Nodes are given by position, not by name: that takes four bytes, and needs no quotes. The same
 //! events give the same bytes. Memory is bounded, as rows are written in groups.
@@ -44,8 +46,12 @@ pub(crate) use reader::{EventRow, read_events};
 const GROUP_ROWS: usize = 1 << 16;
 
 /// The first line of the CSV file.
-const HEADER: &str =
-    "time_ns,node,kind,peer,request,credits,version,bytes,hops,fingerprint,message";
+const HEADER: &str = "time_ns,node,kind,peer,request,credits,version,bytes,hops,fingerprint,message,transmission,cause";
+
+const COLUMNS: usize = 13;
+
+/// The columns up to `message`. Only these are read back, and tables of 0.3.0 have no others.
+const READ_COLUMNS: usize = 11;
 
 const SCHEMA: &str = "message events {
     REQUIRED INT64 time_ns (INTEGER(64, false));
@@ -59,6 +65,8 @@ const SCHEMA: &str = "message events {
     OPTIONAL INT32 hops (INTEGER(32, false));
     OPTIONAL INT64 fingerprint (INTEGER(64, false));
     OPTIONAL BYTE_ARRAY message (STRING);
+    OPTIONAL INT32 transmission (INTEGER(32, false));
+    OPTIONAL BYTE_ARRAY cause (STRING);
 }";
 
 /// How events are stored.
@@ -154,7 +162,8 @@ impl Writer {
             .set_column_encoding("time_ns".into(), Encoding::DELTA_BINARY_PACKED)
             .set_column_statistics_enabled("time_ns".into(), EnabledStatistics::Chunk)
             .set_column_dictionary_enabled("kind".into(), true)
-            .set_column_dictionary_enabled("message".into(), true);
+            .set_column_dictionary_enabled("message".into(), true)
+            .set_column_dictionary_enabled("cause".into(), true);
         let writer = ParquetWriter::new(
             file,
             parse_message_type(SCHEMA)?,
@@ -174,7 +183,7 @@ impl Writer {
 }
 
 /// Writes a line of CSV. There are only numbers and fixed words, so no cell needs quotes.
-fn write_line(writer: &mut impl Write, cells: &[Cell; 11]) -> io::Result<()> {
+fn write_line(writer: &mut impl Write, cells: &[Cell; COLUMNS]) -> io::Result<()> {
     let [
         at,
         node,
@@ -187,15 +196,18 @@ fn write_line(writer: &mut impl Write, cells: &[Cell; 11]) -> io::Result<()> {
         hops,
         state,
         message,
+        transmission,
+        cause,
     ] = cells;
     writeln!(
         writer,
-        "{at},{node},{kind},{peer},{request},{credits},{version},{bytes},{hops},{state},{message}"
+        "{at},{node},{kind},{peer},{request},{credits},{version},{bytes},{hops},{state},{message},\
+         {transmission},{cause}"
     )
 }
 
 /// An event as a row. All kinds share the same columns, most of which are empty.
-fn cells(Event { at, node, kind }: &Event) -> [Cell; 11] {
+fn cells(Event { at, node, kind }: &Event) -> [Cell; COLUMNS] {
     use EventKind::*;
     let integer = |number: u32| Cell::Integer(number as u64);
     let (peer, bytes) = match *kind {
@@ -237,6 +249,13 @@ fn cells(Event { at, node, kind }: &Event) -> [Cell; 11] {
         StateChanged { fingerprint: state } => fingerprint = Cell::Integer(state),
         _ => {}
     }
+    let transmission = kind.transmission().map_or(Cell::Empty, integer);
+    let cause = match kind {
+        Lost {
+            is_collision: true, ..
+        } => Cell::Word("collision"),
+        _ => Cell::Empty,
+    };
     let at = Cell::Integer(*at);
     let node = integer(node.0);
     let kind = Cell::Word(kind.name());
@@ -252,5 +271,7 @@ fn cells(Event { at, node, kind }: &Event) -> [Cell; 11] {
         hops,
         fingerprint,
         message,
+        transmission,
+        cause,
     ]
 }

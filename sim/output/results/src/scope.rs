@@ -149,11 +149,14 @@ mod tests {
                 to: one,
                 bytes: 1,
                 kind: MessageKind::Bids,
+                transmission: None,
             },
             EventKind::Lost {
                 to: one,
                 bytes: 1,
                 kind: MessageKind::Bids,
+                transmission: None,
+                is_collision: false,
             },
         ] {
             assert!(covers(other, kind));
@@ -163,6 +166,7 @@ mod tests {
             bytes: 1,
             hops: 1,
             topic: Topic::default(),
+            transmission: None,
         };
         assert!(covers(other, delivered));
         assert!(covers(
@@ -170,7 +174,8 @@ mod tests {
             EventKind::Sent {
                 to: other,
                 bytes: 1,
-                kind: MessageKind::Bids
+                kind: MessageKind::Bids,
+                transmission: None
             }
         ));
         assert!(!covers(
@@ -178,7 +183,8 @@ mod tests {
             EventKind::Sent {
                 to: third,
                 bytes: 1,
-                kind: MessageKind::Bids
+                kind: MessageKind::Bids,
+                transmission: None
             }
         ));
         // A claim names a holder, but sends it nothing.

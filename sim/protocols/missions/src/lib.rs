@@ -30,6 +30,8 @@ mod strategies;
 mod strategy;
 mod world;
 
+pub use huddle_problem::plan::faults::Channel;
+
 pub use self::area::Area;
 pub use self::mission::{Briefing, Discovery, Idle, Mission, mission_of};
 pub use self::onboard::{Onboard, RouteError, TaskNews};

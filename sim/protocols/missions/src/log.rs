@@ -1,5 +1,6 @@
 //! What happened in a mission.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use huddle_model::route::{Place, Role};
@@ -7,6 +8,7 @@ use huddle_model::time::Nanos;
 use huddle_model::wording::{counted, list};
 use huddle_model::{ContainerId, RequestId};
 use huddle_problem::model::Instance;
+use huddle_runtime::world::Transmission;
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 
@@ -42,8 +44,71 @@ pub struct MissionLog {
     pub learned: Vec<Learned>,
     /// Messages, of which one to all neighbours counts once.
     pub transmissions: u64,
-    /// The same by node.
+    /// More about them.
+    pub radio: RadioLog,
+    /// The use of the shared channel, if there is one.
+    pub channel: Option<ChannelLog>,
+}
+
+/// What the radios of a mission have sent, and what they have not. A broadcast counts once.
+#[derive(Clone, Debug, Default)]
+pub struct RadioLog {
+    /// The transmissions that have left their queues, by sender.
     pub transmissions_by_node: Vec<u64>,
+    /// Their bytes, without the overhead of frames.
+    pub transmitted_bytes: u64,
+    /// The bytes of those that never left: their queue was full, their robot went down, or the mission
+    /// ended.
+    pub unsent_bytes: u64,
+    /// The frames for which a queue had no room.
+    pub dropped_frames: u64,
+    /// The longest that a robot has waited to begin a transmission.
+    pub longest_wait: Nanos,
+    /// When each frame was queued that had to wait for the shared channel, by the number of its
+    /// transmission.
+    pub queued_at: BTreeMap<u32, Nanos>,
+}
+
+impl RadioLog {
+    pub(crate) fn new(nodes: usize) -> Self {
+        Self {
+            transmissions_by_node: vec![0; nodes],
+            ..Self::default()
+        }
+    }
+
+    pub(crate) fn count(&mut self, transmission: Transmission) {
+        self.transmissions_by_node[transmission.sender.index()] += 1;
+        self.transmitted_bytes += u64::from(transmission.bytes);
+    }
+
+    pub(crate) fn note_wait(&mut self, wait: Nanos) {
+        self.longest_wait = self.longest_wait.max(wait);
+    }
+}
+
+/// The use of a shared channel.
+#[derive(Clone, Debug, Default)]
+pub struct ChannelLog {
+    /// The receptions that were lost to other frames, also to those of the receiver.
+    pub collisions: u64,
+    /// The largest share of the time since the earliest shift in which a node heard or sent a frame.
+    pub busy: f64,
+    /// The same over time, in intervals of equal length; the last one ends with the mission.
+    pub load: Vec<ChannelLoad>,
+}
+
+/// The use of a shared channel in one interval.
+#[derive(Clone, Copy, Debug)]
+pub struct ChannelLoad {
+    /// When the interval begins.
+    pub from: Nanos,
+    /// The largest share of it in which a node heard or sent a frame.
+    pub busiest: f64,
+    /// The mean of these shares.
+    pub mean: f64,
+    /// The receptions that were lost to other frames.
+    pub collisions: u64,
 }
 
 /// Two nodes come into range, or leave it if they were in range. Before the first change, they are not.
@@ -236,7 +301,7 @@ impl MissionLog {
         };
         Self {
             trajectories: container.nodes().map(start).collect(),
-            transmissions_by_node: vec![0; container.len()],
+            radio: RadioLog::new(container.len()),
             ..Self::default()
         }
     }

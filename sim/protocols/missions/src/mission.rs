@@ -7,6 +7,7 @@ use huddle_model::route::{Bidder, Load, Place, Robot, Task, Team};
 use huddle_model::time::Nanos;
 use huddle_model::{ContainerId, Credits, Host, RequestId, RequestNode, Tender, Value};
 use huddle_problem::model::{Instance, LinkId};
+use huddle_problem::plan::faults::Channel;
 use huddle_problem::plan::{Plan, SECOND};
 use huddle_problem::run::Run;
 
@@ -91,6 +92,7 @@ pub struct Briefing {
     /// When each of them appears.
     pub appearances: Vec<Nanos>,
     pub(crate) fleet: Fleet,
+    pub(crate) channel: Option<Channel>,
 }
 
 impl Briefing {
@@ -126,6 +128,7 @@ impl Briefing {
         let robot = |node| plan.instance.robot(container.host(node));
         Arc::new(Self {
             fleet: Fleet::new(container.nodes().filter_map(robot), mission.area),
+            channel: plan.network.impairment.channel,
             teams: request.nodes.iter().map(team).collect(),
             mission: mission.clone(),
             instance: Arc::clone(&plan.instance),

@@ -7,6 +7,7 @@ use fixedbitset::FixedBitSet;
 use huddle_model::route::{Infeasible, Place, Robot, Route, RouteObjective, Task, Team};
 use huddle_model::time::Nanos;
 use huddle_model::{ContainerId, Credits, Local, LocalLink, RequestId};
+use huddle_problem::plan::faults::Channel;
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 
@@ -30,6 +31,9 @@ pub struct Onboard {
     pub(crate) status: Status,
     pub(crate) neighbours: Vec<ContainerId>,
     pub(crate) radio_free_at: Nanos,
+    pub(crate) queued_frames: usize,
+    /// How long it has lately had to wait for the shared channel: a moving average.
+    pub(crate) access_delay: Nanos,
     tasks: TaskNews,
     /// The tasks at which it has seen another robot, and until when it trusts that one.
     pub(crate) taken: BTreeMap<RequestId, Nanos>,
@@ -126,6 +130,8 @@ impl Onboard {
             status: Status::at(briefing.start(local.id)),
             neighbours: Vec::new(),
             radio_free_at: 0,
+            queued_frames: 0,
+            access_delay: 0,
             tasks: TaskNews {
                 known: none.clone(),
                 closed: none,
@@ -174,9 +180,19 @@ impl Onboard {
     }
 
     /// When all that it has sent to its neighbours before this step will have left; a time in the past
-    /// if its radio is free.
+    /// if its radio is free. On a shared channel, other robots can delay that.
     pub fn radio_free_at(&self) -> Nanos {
         self.radio_free_at
+    }
+
+    /// The radio channel that it shares with the other robots; `None` if each pair has its own link.
+    pub fn channel(&self) -> Option<Channel> {
+        self.briefing.channel
+    }
+
+    /// How many of its messages from before this step wait for the shared channel, or are on the air.
+    pub fn queued_frames(&self) -> usize {
+        self.queued_frames
     }
 
     /// What makes routes better.

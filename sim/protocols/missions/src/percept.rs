@@ -13,6 +13,19 @@ use crate::log::{Visit, VisitOutcome};
 pub struct Percept {
     pub status: Status,
     pub observations: Vec<Observation>,
+    /// `None` without a shared channel.
+    pub queue: Option<Queue>,
+}
+
+/// What a robot knows of its radio on a shared channel.
+#[derive(Clone, Copy, Debug)]
+pub struct Queue {
+    /// Its frames that wait, or are on the air.
+    pub frames: usize,
+    /// When they will have left, if no other robot sends.
+    pub empty_at: Nanos,
+    /// Whether it has just got the channel that it [asked](Action::asks_for_channel) for.
+    pub is_clear_to_send: bool,
 }
 
 /// What a robot is doing.
@@ -114,7 +127,8 @@ impl TaskState {
 pub struct Action {
     /// Its route, if that has changed.
     pub route: Option<Vec<RequestId>>,
-    pub transmissions: u64,
+    /// Whether it wants to be told when it is clear to send.
+    pub asks_for_channel: bool,
     /// The tasks of which it has learned that they are done or expired, for the log alone.
     pub closed: Vec<RequestId>,
     /// The delay of a timer that it has set, if that is its longest so far.

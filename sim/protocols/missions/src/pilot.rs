@@ -9,7 +9,7 @@ use huddle_model::{ContainerId, Local, RequestId};
 use huddle_protocol::{Effects, Input, Protocol, Signal, Timer};
 use itertools::Itertools;
 
-use crate::percept::{Action, Observation, Percept};
+use crate::percept::{Action, Observation, Percept, Queue};
 use crate::{Briefing, MissionEvent, MissionStrategy, Onboard, Radio};
 
 /// The timer after which a task that another robot had taken counts as open again.
@@ -35,6 +35,24 @@ pub struct Agent<M> {
     doubts_at: Option<Nanos>,
     /// The longest delay of the timers that its strategy has set.
     longest_timer: Nanos,
+    /// The timers that wait until it is clear to send on the shared channel.
+    when_clear: Vec<u32>,
+    /// When it has asked for the channel, if it waits for that.
+    asked_at: Option<Nanos>,
+}
+
+impl<M> Agent<M> {
+    /// Takes in the state of its radio on a shared channel. Returns the timers that expire.
+    fn watch_queue(&mut self, queue: Queue) -> Vec<u32> {
+        let robot = &mut self.robot;
+        robot.queued_frames = queue.frames;
+        robot.radio_free_at = queue.empty_at;
+        let Some(asked_at) = self.asked_at.take_if(|_| queue.is_clear_to_send) else {
+            return Vec::new();
+        };
+        robot.access_delay = robot.access_delay.midpoint(robot.now - asked_at);
+        std::mem::take(&mut self.when_clear)
+    }
 }
 
 impl<S: MissionStrategy> Pilot<S> {
@@ -57,6 +75,8 @@ impl<S: MissionStrategy> Pilot<S> {
             match *observation {
                 Observation::Started => {
                     agent.driven.clear();
+                    // The radio has forgotten that over a pause.
+                    agent.asked_at = None;
                     events.push(MissionEvent::Start);
                     events.extend(robot.neighbours.drain(..).map(MissionEvent::NeighbourDown));
                 }
@@ -77,6 +97,14 @@ impl<S: MissionStrategy> Pilot<S> {
         }
         // On live actors, it can have done a task that it had meant to give up.
         robot.trim_route();
+        if let Some(queue) = percept.queue {
+            events.extend(
+                agent
+                    .watch_queue(queue)
+                    .into_iter()
+                    .map(MissionEvent::Timer),
+            );
+        }
         events
     }
 }
@@ -105,21 +133,28 @@ fn radio_free_at<M>(robot: &Onboard, effects: &impl Effects<M>) -> Nanos {
     times.max().unwrap_or(0)
 }
 
-/// Sends messages to those of their receivers that are neighbours. Returns the number of
-/// transmissions.
-fn transmit<M: Clone>(robot: &Onboard, radio: &Radio<M>, effects: &mut impl Effects<M>) -> u64 {
-    let mut transmissions = 0;
-    for (to, message) in &radio.sent {
-        let mut is_sent = false;
-        for neighbour in &robot.neighbours {
-            if to.is_none_or(|to| to == *neighbour) {
-                effects.send(link_to(robot, *neighbour), message.clone());
-                is_sent = true;
+/// Sends messages to those of their receivers that are neighbours.
+fn transmit<M: Clone>(
+    robot: &mut Onboard,
+    messages: Vec<(Option<ContainerId>, M)>,
+    effects: &mut impl Effects<M>,
+) {
+    let mut has_sent = false;
+    for (to, message) in messages {
+        match to {
+            Some(to) if robot.neighbours.contains(&to) => effects.send(link_to(robot, to), message),
+            None if !robot.neighbours.is_empty() => {
+                let links = robot.neighbours.iter().map(|node| link_to(robot, *node));
+                effects.broadcast(&links.collect_vec(), message);
             }
+            _ => continue,
         }
-        transmissions += u64::from(is_sent);
+        has_sent = true;
     }
-    transmissions
+    // On a shared channel, the next percept tells.
+    if has_sent && robot.channel().is_none() {
+        robot.radio_free_at = radio_free_at(robot, effects);
+    }
 }
 
 impl<S: MissionStrategy> Protocol for Pilot<S> {
@@ -135,6 +170,8 @@ impl<S: MissionStrategy> Protocol for Pilot<S> {
             driven: Vec::new(),
             doubts_at: None,
             longest_timer: 0,
+            when_clear: Vec::new(),
+            asked_at: None,
         }
     }
 
@@ -166,6 +203,7 @@ impl<S: MissionStrategy> Protocol for Pilot<S> {
         let mut radio = Radio {
             sent: Vec::new(),
             timers: Vec::new(),
+            when_clear: Vec::new(),
             notes: Vec::new(),
         };
         for event in events {
@@ -173,9 +211,18 @@ impl<S: MissionStrategy> Protocol for Pilot<S> {
                 .step(&mut agent.memory, robot, event, &mut radio);
         }
 
-        let transmissions = transmit(robot, &radio, effects);
-        if transmissions > 0 {
-            robot.radio_free_at = radio_free_at(robot, effects);
+        transmit(robot, radio.sent, effects);
+        if robot.channel().is_some() {
+            agent.when_clear.extend(radio.when_clear);
+        } else {
+            let delay = robot.radio_free_at.saturating_sub(now);
+            radio
+                .timers
+                .extend(radio.when_clear.iter().map(|timer| (delay, *timer)));
+        }
+        let asks_for_channel = !agent.when_clear.is_empty() && agent.asked_at.is_none();
+        if asks_for_channel {
+            agent.asked_at = Some(now);
         }
         for note in radio.notes {
             effects.note(note);
@@ -205,10 +252,10 @@ impl<S: MissionStrategy> Protocol for Pilot<S> {
             closed.extend(known.difference(&agent.closed).map(RequestId::at));
             agent.closed.clone_from(known);
         }
-        if route.is_some() || transmissions > 0 || !closed.is_empty() || longest_timer.is_some() {
+        if route.is_some() || asks_for_channel || !closed.is_empty() || longest_timer.is_some() {
             effects.act(Signal::new(Action {
                 route,
-                transmissions,
+                asks_for_channel,
                 closed,
                 longest_timer,
             }));

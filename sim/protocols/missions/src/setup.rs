@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use huddle_model::parameter::Parameters;
 use huddle_model::time::{Nanos, SECOND};
+use huddle_problem::plan::faults::{Channel, Impairment};
 use huddle_problem::run::Run;
 use huddle_runtime::timing::long_round_trip;
 
@@ -11,6 +12,10 @@ use crate::{Briefing, Mission};
 
 /// The bytes of a long bulletin and its answer.
 const EXCHANGE_BYTES: usize = 500;
+
+/// A beacon has time for this many robots on a shared channel. A larger fleet is mostly spread out,
+/// and where it is not, robots see how long they wait.
+const MAX_CONTENDERS: usize = 10;
 
 /// What every robot is told before a mission. It has neither the tasks nor the faults to come, nor
 /// how much the radio loses.
@@ -48,28 +53,51 @@ impl<'a> MissionSetup<'a> {
             has_capacity: plan.instance.capacity.is_some(),
             gossip_interval: plan.bidding.gossip_interval,
             round_trip: long_round_trip(plan),
-            bandwidth: Bandwidth(plan.network.impairment.min_bandwidth()),
+            bandwidth: Bandwidth::of(&plan.network.impairment),
             processing: plan.network.processing.mean() as Nanos,
             briefing,
         }
     }
 
     /// `mission.beacon`, or the time for a long message and its answer if the radio is slower than that.
+    /// On a shared channel, these may have to wait for the messages of other robots.
     pub(crate) fn beacon(&self) -> Nanos {
-        let sending = self.bandwidth.time_for(EXCHANGE_BYTES);
+        let senders = match self.bandwidth {
+            Bandwidth::Shared(_) => self.nodes.min(MAX_CONTENDERS) as u64,
+            _ => 1,
+        };
+        let sending = self
+            .bandwidth
+            .time_for(EXCHANGE_BYTES)
+            .saturating_mul(senders);
         let exchange = self.round_trip.saturating_add(sending);
         self.mission.beacon.max(exchange)
     }
 }
 
-/// The bytes per second of the slowest link, if any is limited.
+/// How fast a radio sends.
 #[derive(Clone, Copy)]
-pub(crate) struct Bandwidth(Option<u64>);
+pub(crate) enum Bandwidth {
+    Unlimited,
+    /// The bytes per second of the slowest link.
+    PerLink(u64),
+    Shared(Channel),
+}
 
 impl Bandwidth {
-    /// How long some bytes take to leave.
+    fn of(impairment: &Impairment) -> Self {
+        let per_link = impairment
+            .min_bandwidth()
+            .map_or(Self::Unlimited, Self::PerLink);
+        impairment.channel.map_or(per_link, Self::Shared)
+    }
+
+    /// How long a message of this size takes to leave, once it has begun to.
     pub fn time_for(self, bytes: usize) -> Nanos {
-        let time = |rate: u64| (bytes as u64).saturating_mul(SECOND).div_ceil(rate);
-        self.0.map_or(0, time)
+        match self {
+            Self::Unlimited => 0,
+            Self::PerLink(rate) => (bytes as u64).saturating_mul(SECOND).div_ceil(rate),
+            Self::Shared(channel) => channel.airtime(bytes as u64),
+        }
     }
 }

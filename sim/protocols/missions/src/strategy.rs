@@ -71,6 +71,8 @@ pub struct Radio<M> {
     /// Each message with its receiver; `None` stands for all neighbours.
     pub(crate) sent: Vec<(Option<ContainerId>, M)>,
     pub(crate) timers: Vec<(Nanos, u32)>,
+    /// The timers that expire when the robot is clear to send.
+    pub(crate) when_clear: Vec<u32>,
     pub(crate) notes: Vec<EventKind>,
 }
 
@@ -93,5 +95,12 @@ impl<M> Radio<M> {
     /// Sets a timer with a number below 2³¹. Timers cannot be cancelled.
     pub fn wake_after(&mut self, delay: Nanos, timer: u32) {
         self.timers.push((delay, timer));
+    }
+
+    /// Sets a timer that expires when the robot is clear to send: all its messages have left, and it
+    /// has won the shared channel if there is one. A message that it writes then leaves at once, so
+    /// it does not grow stale in a queue.
+    pub fn wake_when_clear(&mut self, timer: u32) {
+        self.when_clear.push(timer);
     }
 }

@@ -7,6 +7,7 @@
 //! - `driving`: routes, visits, and what idle robots do.
 //! - `teams`: robots that wait for each other at a task.
 //! - `sensing`: which tasks a robot sees, and which robots it hears.
+//! - `radio`, `medium`, `load`: what robots send, the channel that they may share, and how busy it is.
 //! - `oracle`: the strategy `central`.
 //! - `homecoming`: when the work is over, and the way home.
 //! - `patience`: when a mission is given up.
@@ -16,9 +17,12 @@
 mod driving;
 mod ending;
 mod homecoming;
+mod load;
+mod medium;
 mod obstacles;
 mod oracle;
 mod patience;
+mod radio;
 mod sensing;
 mod teams;
 
@@ -37,12 +41,14 @@ use huddle_problem::run::Run;
 use huddle_problem::sections::Sections;
 use huddle_protocol::Signal;
 use huddle_runtime::ending::Ended;
-use huddle_runtime::world::World;
+use huddle_runtime::world::{AirEvent, Departure, Frame, Transmission, World};
 
 use self::driving::Goal;
 use self::homecoming::Phase;
+use self::medium::Medium;
 pub use self::oracle::Oracle;
 use self::patience::Patience;
+use self::radio::LinkQueues;
 use crate::log::{GivenUp, Learned, MissionLog};
 use crate::percept::{Action, Observation, Percept, Status, TaskState};
 use crate::{Briefing, Discovery};
@@ -66,6 +72,10 @@ pub struct MissionWorld {
     /// The directed links that exist everywhere, and those that exist at present.
     fixed: FixedBitSet,
     linked: FixedBitSet,
+    faults: Arc<FaultTimeline>,
+    /// The shared channel. Without one, each link has a queue.
+    medium: Option<Medium>,
+    link_queues: LinkQueues,
     notified: Vec<ContainerId>,
     oracle: Option<Oracle>,
     patience: Patience,
@@ -150,6 +160,8 @@ impl MissionWorld {
         };
         let appearances = briefing.tasks.iter().zip(&briefing.appearances);
         let agenda = appearances.map(|(task, at)| Reverse((*at, Change::Appearance(task.request))));
+        let start = briefing.instance.start_of_routes();
+        let medium = |channel| Medium::new(channel, run.seed, container.len(), start);
         let mut world = Self {
             seed: run.seed,
             now: 0,
@@ -163,6 +175,9 @@ impl MissionWorld {
             tasks,
             fixed: briefing.fixed_links(),
             linked: briefing.fixed_links(),
+            faults: Arc::clone(run.timeline()),
+            medium: run.plan.network.impairment.channel.map(medium),
+            link_queues: LinkQueues::new(container.len()),
             notified: Vec::new(),
             oracle,
             patience: Patience::new(run, briefing),
@@ -284,16 +299,16 @@ impl MissionWorld {
     fn switch_off(&mut self, node: ContainerId) {
         self.tell_neighbours(node, Observation::NeighbourDown);
         self.body(node).is_up = false;
+        self.use_medium(|medium, _| medium.switch_off(node));
         self.doubt_the_rest();
         self.set_route(node, Vec::new());
     }
-}
 
-impl World for MissionWorld {
-    fn advance(&mut self, now: Nanos) {
+    /// Lets all happen that is due by this time, apart from what happens on the shared channel.
+    fn advance_robots(&mut self, now: Nanos) {
         while self.ended_at.is_none() {
             // The oracle plans once all changes of a moment have happened.
-            if self.next_change() != Some(self.now) {
+            if self.next_on_agenda() != Some(self.now) {
                 if !self.is_work_over() {
                     self.consult_oracle();
                 } else if !self.is_anybody_due_home() && self.standstills().is_empty() {
@@ -304,7 +319,7 @@ impl World for MissionWorld {
                     continue;
                 }
             }
-            let due = self.next_change().filter(|at| *at <= now);
+            let due = self.next_on_agenda().filter(|at| *at <= now);
             let stalls_at = self.patience.ends_at();
             if self.phase != Phase::Recalled && due.unwrap_or(now) > stalls_at {
                 if self.is_search_promising() {
@@ -329,7 +344,7 @@ impl World for MissionWorld {
         }
     }
 
-    fn next_change(&mut self) -> Option<Nanos> {
+    fn next_on_agenda(&mut self) -> Option<Nanos> {
         while let Some(&Reverse((at, change))) = self.agenda.peek() {
             if !self.is_void(change) {
                 return Some(at);
@@ -338,11 +353,26 @@ impl World for MissionWorld {
         }
         None
     }
+}
+
+impl World for MissionWorld {
+    fn advance(&mut self, now: Nanos) {
+        self.advance_robots(now);
+        if !self.is_over() {
+            self.use_medium(|medium, audience| medium.advance(now, audience));
+        }
+    }
+
+    fn next_change(&mut self) -> Option<Nanos> {
+        let on_air = self.medium.as_mut().and_then(Medium::next_change);
+        self.next_on_agenda().into_iter().chain(on_air).min()
+    }
 
     fn act(&mut self, node: ContainerId, action: &Signal) {
         let action: &Action = action.get().expect("only pilots act in a mission");
-        self.log.transmissions += action.transmissions;
-        self.log.transmissions_by_node[node.index()] += action.transmissions;
+        if action.asks_for_channel {
+            self.use_medium(|medium, audience| medium.ask_for_channel(node, audience));
+        }
         let learned = action.closed.iter().map(|task| Learned {
             at: self.now,
             robot: node,
@@ -397,6 +427,7 @@ impl World for MissionWorld {
         Some(Signal::new(Percept {
             status: body.status.clone(),
             observations,
+            queue: self.medium.as_mut().map(|medium| medium.take_queue(node)),
         }))
     }
 
@@ -406,6 +437,21 @@ impl World for MissionWorld {
         self.linked
             .contains(link as usize)
             .then(|| place(from).distance(place(to)))
+    }
+
+    fn note_transmission(&mut self, transmission: Transmission, departures: Vec<Departure>) {
+        self.link_queues.enter(transmission, departures);
+    }
+
+    fn transmit(&mut self, frame: Frame) {
+        self.use_medium(|medium, audience| medium.transmit(frame, audience));
+    }
+
+    fn take_air_events(&mut self) -> Vec<AirEvent> {
+        self.medium
+            .as_mut()
+            .map(Medium::take_events)
+            .unwrap_or_default()
     }
 
     fn take_milestone(&mut self) -> bool {

@@ -9,10 +9,10 @@ use huddle_sim::plan::SECOND;
 use super::random::Case;
 use super::{judge, load, log, on_a_line, run, seeds, summary, try_load};
 
-const TALKERS: [&str; 4] = ["exchange", "cbba", "nearest", "ssi"];
+pub const TALKERS: [&str; 4] = ["exchange", "cbba", "nearest", "ssi"];
 
 /// Robots and tasks at random places, all within range.
-fn crowd(seed: u64, robots: u32, tasks: u32, strategy: &str, network: &str) -> String {
+pub fn crowd(seed: u64, robots: u32, tasks: u32, strategy: &str, network: &str) -> String {
     let places = "attributes: {x: {uniform: [0, 1000]}, y: {uniform: [0, 1000]}}";
     format!(
         "version: 1\nname: crowd\nmapping: {{t: r}}\nroutes: {{objective: makespan}}\n\

@@ -237,6 +237,18 @@ impl Case {
         self
     }
 
+    /// Lets the robots share a channel, which may be far too slow for them.
+    pub fn with_channel(mut self) -> Self {
+        let mut dice = Dice(combine(self.seed, 6));
+        self.rest["network"]["channel"] = dice.choose(&[
+            json!({}),
+            json!({"rate": "690B/s", "overhead": 13}),
+            json!({"rate": "50B/s"}),
+            json!({"rate": "1GB/s", "overhead": 0, "slot": "1ms"}),
+        ]);
+        self
+    }
+
     /// The robots that never crash, or come back.
     pub fn survivors(&self) -> Vec<Robot> {
         let events = self.rest["events"].as_array().cloned().unwrap_or_default();

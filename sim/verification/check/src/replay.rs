@@ -201,7 +201,15 @@ impl Replayer<'_> {
             sent.arrival,
             (from, bytes, self.hops[from.index()] + 1, topic),
         );
-        self.observe(from, EventKind::Sent { to, bytes, kind })?;
+        self.observe(
+            from,
+            EventKind::Sent {
+                to,
+                bytes,
+                kind,
+                transmission: None,
+            },
+        )?;
         if self.run.locals[to.index()].is_gone(rules) {
             self.lose(sent.arrival)
         } else {
@@ -221,6 +229,7 @@ impl Replayer<'_> {
                 bytes,
                 hops,
                 topic,
+                transmission: None,
             },
         )
     }
@@ -234,6 +243,8 @@ impl Replayer<'_> {
                 to: delivery.node,
                 bytes,
                 kind: topic.kind,
+                transmission: None,
+                is_collision: false,
             },
         )
     }

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use super::{Distribution, Nanos};
+use super::{Distribution, Nanos, SECOND};
 use crate::model::{Condition, ContainerId, LinkId, Request, Value};
 use crate::random::sample_distribution;
 
@@ -28,8 +28,30 @@ pub struct Impairment {
     pub reordering: Option<Reordering>,
     /// Bytes per second on each directed link; messages wait until it is free. Unlimited if absent.
     pub bandwidth: Option<u64>,
+    /// The radio channel that the robots of a mission share. No link then has a bandwidth.
+    pub channel: Option<Channel>,
     /// Directed links with other values.
     pub links: BTreeMap<LinkId, LinkImpairment>,
+}
+
+/// A radio channel for which all nodes contend (CSMA/CA).
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Channel {
+    /// Bytes per second; above 0.
+    pub rate: u64,
+    /// The bytes that a frame adds to its message, for preamble and headers.
+    pub overhead: u32,
+    /// The unit of back-offs; above 0.
+    pub slot: Nanos,
+}
+
+impl Channel {
+    /// How long the frame for a message of this size is on the air; never 0.
+    pub fn airtime(&self, bytes: u64) -> Nanos {
+        let bytes = u128::from(bytes) + u128::from(self.overhead);
+        let time = bytes * u128::from(SECOND) / u128::from(self.rate);
+        Nanos::try_from(time).unwrap_or(Nanos::MAX).max(1)
+    }
 }
 
 /// Losses in bursts: the Gilbert-Elliott model (E. N. Gilbert, 1960; E. O. Elliott, 1963). Each
@@ -180,7 +202,10 @@ impl Impairment {
 
     /// Whether messages only have latency.
     pub fn is_absent(&self) -> bool {
-        !self.is_unreliable() && self.reordering_delay().is_none() && self.min_bandwidth().is_none()
+        !self.is_unreliable()
+            && self.reordering_delay().is_none()
+            && self.min_bandwidth().is_none()
+            && self.channel.is_none()
     }
 
     /// The extra delay of reordered messages, if there are any.

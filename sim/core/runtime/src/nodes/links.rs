@@ -1,6 +1,6 @@
 //! What the network does to a message: it is delayed, and may be lost, reordered or duplicated.
 
-use huddle_problem::event::{EventKind, MessageKind};
+use huddle_problem::event::{EventKind, Topic};
 use huddle_problem::model::{ContainerId, LinkId};
 use huddle_problem::plan::faults::either;
 use huddle_problem::plan::{Nanos, SECOND};
@@ -10,6 +10,19 @@ use serde::{Deserialize, Serialize};
 use super::Report;
 use crate::environment::Environment;
 use huddle_problem::faults::FaultTimeline;
+
+/// What the network knows of a message.
+#[derive(Clone, Copy)]
+pub struct Envelope {
+    pub topic: Topic,
+    pub bytes: u32,
+    /// Length of the causal chain that ends with this message.
+    pub hops: u32,
+    /// The number of its transmission, in a run with a world.
+    pub transmission: Option<u32>,
+    /// When it was sent. On a shared channel, its link carries it only once its frame has ended.
+    pub sent_at: Nanos,
+}
 
 /// What becomes of a message, or of its copy.
 #[derive(Clone, Copy)]
@@ -101,6 +114,12 @@ impl Links {
             .map_or(self.first_id + position, |(id, _)| *id)
     }
 
+    /// The node that a link leads to.
+    #[inline]
+    pub fn target(&self, position: u32) -> ContainerId {
+        self.links[position as usize].target
+    }
+
     /// The [slot](Environment::slots) of the node that a link leads to.
     #[inline]
     pub fn slot_of_target(&self, position: u32) -> u32 {
@@ -109,26 +128,30 @@ impl Links {
             .map_or(self.links[position as usize].target.0, |(_, slot)| *slot)
     }
 
-    /// Sends a message and reports it. Returns the link as it was before, and when the message
-    /// arrives.
+    /// Carries a message that has been reported as sent. Returns the link as it was before, and when
+    /// the message arrives.
     #[inline]
-    pub fn send(
+    pub fn carry(
         &mut self,
         environment: &Environment,
         report: &mut Report,
         (node, now): (ContainerId, Nanos),
         position: u32,
-        (kind, bytes): (MessageKind, u32),
+        envelope: Envelope,
     ) -> (Link, Arrivals) {
+        let Envelope {
+            topic: Topic { kind, .. },
+            bytes,
+            transmission,
+            sent_at,
+            ..
+        } = envelope;
         let link @ Link {
             target: to,
             sent: number,
             ..
         } = self.links[position as usize];
         self.links[position as usize].sent += 1;
-        report.traffic.send(kind, bytes);
-        report.peak = report.peak.max(Some(report.traffic.balance()));
-        report.note(environment, now, node, EventKind::Sent { to, bytes, kind });
         let is_missing = !environment.is_linked(node, to);
         let Some(faults) = &environment.faults else {
             let at = now + environment.durations().travel(self.id(position), number);
@@ -151,7 +174,12 @@ impl Links {
         if copy.is_some() {
             report.traffic.duplicate(kind);
             report.peak = report.peak.max(Some(report.traffic.balance()));
-            let duplicated = EventKind::Duplicated { to, bytes, kind };
+            let duplicated = EventKind::Duplicated {
+                to,
+                bytes,
+                kind,
+                transmission,
+            };
             report.note(environment, now, node, duplicated);
         }
         // An outage can hit the original, its copy, or both.
@@ -159,7 +187,7 @@ impl Links {
             at,
             is_lost: is_lost
                 || is_missing
-                || !self.gets_through(environment, faults, position, now, at),
+                || !self.gets_through(environment, faults, position, sent_at, at),
         };
         (link, (with_outages(original), copy.map(with_outages)))
     }
@@ -214,8 +242,7 @@ impl Links {
         *free_at
     }
 
-    /// Whether no outage stops the last message on a link. It is lost if its sender goes down while
-    /// it waits for the link, unless it is what the sender says as it leaves.
+    /// Whether no outage stops the last message on a link.
     fn gets_through(
         &self,
         environment: &Environment,
@@ -225,13 +252,22 @@ impl Links {
         arrives: Nanos,
     ) -> bool {
         let link = self.id(position);
-        let left = self.busy_until(position);
         let container = environment.container();
-        let is_stranded =
-            |sender| !faults.is_down(sender, sent) && faults.is_down_during(sender, sent, left);
-        !(left > sent && is_stranded(container.target(container.reverse(link)))
+        !(self.is_stranded(environment, position, sent)
             || faults.is_cut(container, link, sent, arrives)
             || faults.is_down(container.target(link), arrives))
+    }
+
+    /// Whether the sender of the last message on a link goes down before that has left. What a node
+    /// says as it leaves is not stranded.
+    pub fn is_stranded(&self, environment: &Environment, position: u32, sent: Nanos) -> bool {
+        let left = self.busy_until(position);
+        let Some(faults) = environment.faults.as_ref().filter(|_| left > sent) else {
+            return false;
+        };
+        let container = environment.container();
+        let sender = container.target(container.reverse(self.id(position)));
+        !faults.is_down(sender, sent) && faults.is_down_during(sender, sent, left)
     }
 
     /// When everything sent on a link so far has left. A time in the past, or 0, if the link is

@@ -37,12 +37,19 @@ impl<S: Protocol> Nodes<S> {
         true
     }
 
-    /// Wakes the nodes that have a new percept, and sets an alarm for the world's next change.
+    /// Passes on what the channel has carried, wakes the nodes that have a new percept, and sets an
+    /// alarm for the world's next change.
     #[inline]
-    pub(super) fn follow_world(&mut self, environment: &Environment, now: Nanos) {
+    pub(super) fn follow_world(
+        &mut self,
+        protocol: &Driven<S>,
+        environment: &Environment,
+        now: Nanos,
+    ) {
         let Some(shared) = &environment.world else {
             return;
         };
+        self.follow_channel(protocol, environment, now);
         let mut wake = |at, node| {
             self.scheduled.push(Scheduled {
                 key: environment.own_key(at, node),

@@ -62,6 +62,9 @@ const COMMON: &[&str] = &[
     "run.until",
 ];
 
+const ONLY_ROBOTS_SHARE_A_CHANNEL: &str =
+    "only the robots of a `mission` share a channel; `bandwidth` limits each link";
+
 /// The sections of which a kind may read only some keys. Of all others, it reads all or nothing.
 pub const SHARED_SECTIONS: [&str; 4] = ["bidding", "network", "events", "run"];
 

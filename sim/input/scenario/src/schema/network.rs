@@ -6,9 +6,9 @@ use std::collections::{BTreeMap, HashSet};
 use huddle_problem::model::LinkId;
 use huddle_problem::model::route::Place;
 use huddle_problem::plan::faults::{
-    Burst, Detector, Fading, Impairment, LinkImpairment, Reordering,
+    Burst, Channel, Detector, Fading, Impairment, LinkImpairment, Reordering,
 };
-use huddle_problem::plan::{Latency, Network, Transport};
+use huddle_problem::plan::{Latency, Nanos, Network, SECOND, Transport};
 
 use super::latency::{self, LATENCIES};
 use super::lookup::{BuiltContainer, NODES, read_nodes};
@@ -42,6 +42,9 @@ pub const NETWORK: Reader<Impairment> = reader! {
         /// the bandwidth of every directed link, for which messages queue; unlimited by
         /// default
         bandwidth = BANDWIDTH.such_as(&["100kB/s"]) => read_bandwidth,
+        /// in a mission, one radio channel that all robots share, in place of a bandwidth for each
+        /// link; `{}` is 802.11b at 1 Mbit/s
+        channel = WrittenChannel::FORM.such_as(&["{}", "{rate: 690B/s, overhead: 13}"]) => read_channel,
         /// per-link overrides; if several entries match a link, the last one wins
         links = List(&LINKS.form, 0) => read_links,
         /// `raw`: a lost message stays lost, and nobody notices a failure; `reliable`:
@@ -62,6 +65,9 @@ words!(Transport { Raw, Reliable });
 /// Units of bandwidth and their bytes per second; longer names first, so that `B/s` does not match
 /// `kB/s`.
 const BANDWIDTHS: [(&str, f64); 4] = [("GB/s", 1e9), ("MB/s", 1e6), ("kB/s", 1e3), ("B/s", 1.0)];
+
+/// The longest slot of a channel. A back-off then stays far below the longest time of a run.
+const MAX_SLOT: Nanos = 3_600 * SECOND;
 
 /// A loss probability; some messages must get through.
 const LOSS: Form = Form::Number(0.0, 0.99);
@@ -112,6 +118,19 @@ section! {
     With("enter", &["leave"]);
     With("leave", &["enter"]);
     Without("mean_loss", &["loss"]);
+}
+
+section! {
+    /// A radio channel that the robots of a mission share. They listen before they send (CSMA/CA), and
+    /// frames that overlap at a receiver collide.
+    struct WrittenChannel("network.channel") {
+        /// the bytes per second on the air
+        rate: u64 = BANDWIDTH.or("125kB/s") => read_bandwidth,
+        /// the bytes that a frame adds to its message, for preamble and headers
+        overhead: u32 = Integer(0, 1_000_000).or("88"),
+        /// the unit of back-offs, at most an hour; by default the time of 2.5 bytes
+        slot: Option<Nanos> = DurationFrom("1ns").such_as(&["20us"]),
+    }
 }
 
 section! {
@@ -193,6 +212,12 @@ pub fn add_shortcuts(scenario: &Cursor, built: BuiltContainer) -> BuiltContainer
 /// neighbour is gone.
 pub fn read(at: &Cursor) -> Option<(Network, Detector)> {
     let mut impairment = (NETWORK.read)(at)?;
+    if impairment.channel.is_some() && impairment.min_bandwidth().is_some() {
+        at.get("channel")?.on_key().refuse(
+            "a shared `channel` cannot be combined with a `bandwidth` of links",
+            "remove each `bandwidth`; the channel has one `rate` for all robots",
+        );
+    }
     if let Some((fading, key)) = impairment.fading.zip(at.get("fading")) {
         impairment.fading_losses = fading_losses(&key, fading).unwrap_or_default();
     }
@@ -254,6 +279,22 @@ fn read_burst(at: &Cursor) -> Option<Burst> {
         enter: (shortest / length).min(1.0),
         leave: 1.0 / length,
         loss: 1.0,
+    })
+}
+
+fn read_channel(at: &Cursor) -> Option<Channel> {
+    let WrittenChannel {
+        rate,
+        overhead,
+        slot,
+    } = WrittenChannel::read(at)?;
+    if slot.is_some_and(|slot| slot > MAX_SLOT) {
+        return at.get("slot")?.fail("a slot lasts at most an hour", None);
+    }
+    Some(Channel {
+        rate,
+        overhead,
+        slot: slot.unwrap_or((5 * SECOND).div_ceil(2 * rate)),
     })
 }
 

@@ -32,6 +32,7 @@ fn events() -> Vec<Event> {
             to: ContainerId(1),
             bytes: 60,
             kind: MessageKind::Bids,
+            transmission: None,
         },
     };
     vec![

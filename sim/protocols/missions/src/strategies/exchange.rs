@@ -3,7 +3,8 @@
 //! 1. Of two robots that claim a task, the one that would be done later gives it up.
 //! 2. A robot adds the tasks that nobody claims to its route, and those whose claim has lapsed if it
 //!    sees that they are open. It leaves some to robots out of range (`restraint`).
-//! 3. Two neighbours plan their routes together whenever one of them has changed.
+//! 3. Two neighbours plan their routes together whenever one of them has changed. On a slow shared
+//!    channel, the trades that gain most go first (`priority`).
 //! 4. An idle robot looks after a task whose claim has lapsed, or helps another robot: it
 //!    takes the nearest task that it can finish earlier.
 //! 5. A robot revokes the plan of one that is evidently not following it (`absence`).
@@ -21,6 +22,7 @@
 //! Trading ends, since B accepts the same two routes only a few times before another task is closed.
 
 mod absence;
+mod priority;
 mod restraint;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -37,6 +39,7 @@ use huddle_model::{ContainerId, Host, RequestId};
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 
+use self::priority::Scarcity;
 use super::board::{Board, Claim, Intent, Outset};
 use super::gossip::{Gossip, Policy, Turn};
 use super::planning::{self, Party, next_visit};
@@ -116,6 +119,8 @@ pub struct State {
     /// have given it back.
     errands: BTreeSet<RequestId>,
     accepted: Accepted,
+    /// On a scarce channel, what it would gain with each partner, and at which revisions of both plans.
+    gains: BTreeMap<ContainerId, ([u64; 2], f64)>,
     /// When it next plans with a partner.
     trades_at: Option<Nanos>,
     /// Its last proposal, for as long as that can be accepted.
@@ -264,6 +269,9 @@ impl Exchange {
             state.trades_at = None;
             return;
         }
+        if let Some(scarcity) = Scarcity::of(robot, turn.board) {
+            return self.trade_by_gain(state, turn, &partners, scarcity);
+        }
         // Random pauses keep most trades with the same robot apart.
         let longest = self
             .round_trip
@@ -283,6 +291,59 @@ impl Exchange {
         turn.wakes_at = state.trades_at;
     }
 
+    /// The same on a scarce channel, with the best of some partners.
+    fn trade_by_gain(
+        &self,
+        state: &mut State,
+        turn: &mut Turn<Trade>,
+        partners: &[(ContainerId, [u64; 2])],
+        scarcity: Scarcity,
+    ) {
+        let robot = &*turn.robot;
+        let mut candidates = Vec::new();
+        for &(partner, revisions) in partners {
+            if priority::is_about_to_change(robot, turn.board, partner) {
+                continue;
+            }
+            let known = state.gains.get(&partner).filter(|(at, _)| *at == revisions);
+            let gain = known.map(|(_, gain)| *gain).or_else(|| {
+                // The pause begins anew, since it depends on the best gain.
+                state.trades_at = None;
+                let (before, after) = self.plan_with(robot, turn.board, partner)?;
+                scarcity.gain(robot, &before, &after)
+            });
+            if let Some(gain) = gain {
+                state.gains.insert(partner, (revisions, gain));
+                candidates.push((gain, partner, revisions));
+            } else {
+                state.settled.insert(partner, revisions);
+            }
+        }
+        let best = candidates
+            .into_iter()
+            .max_by(|one, other| one.0.total_cmp(&other.0));
+        let Some((gain, partner, revisions)) = best else {
+            state.trades_at = None;
+            return;
+        };
+        if turn.has_unsent_plan {
+            // A proposal would go before that plan, which all neighbours need.
+            state.trades_at.take_if(|at| *at <= robot.now());
+        }
+        let pause = scarcity.pause(gain, unit(self.random(robot)));
+        let at = *state
+            .trades_at
+            .get_or_insert(robot.now().saturating_add(pause));
+        turn.wakes_at = Some(at);
+        if at <= robot.now() {
+            state.trades_at = None;
+            state.settled.insert(partner, revisions);
+            if let Some(proposal) = self.propose(robot, turn.board, partner) {
+                state.pending = Some(self.send(turn, partner, proposal, 1));
+            }
+        }
+    }
+
     /// Sends a proposal, and wakes the robot when the answer is overdue.
     fn send(
         &self,
@@ -291,12 +352,7 @@ impl Exchange {
         proposal: Proposal,
         attempts: u32,
     ) -> Pending {
-        // The answer has both plans, and may have to wait for one other bulletin.
-        let sending = self.bandwidth.time_for(4 * proposal.bytes());
-        let leaves = turn.robot.now().max(turn.robot.radio_free_at());
-        let until = leaves
-            .saturating_add(sending)
-            .saturating_add(self.round_trip);
+        let until = self.answer_overdue_at(turn.robot, &proposal);
         turn.unicast = Some((to, Trade::Propose(proposal.clone())));
         turn.wakes_at = Some(until);
         Pending {
@@ -307,21 +363,46 @@ impl Exchange {
         }
     }
 
-    fn propose(&self, robot: &Onboard, board: &Board, partner: ContainerId) -> Option<Proposal> {
-        let theirs = board.of(partner)?;
-        let mut parties = [Party::of(robot)?, reckon(robot, partner, theirs)?];
-        let before = parties.each_ref().map(|party| party.route.clone());
-        self.improve(robot, &mut parties, &[]);
-        let routes = parties.each_ref().map(|party| &party.route);
+    /// When the answer is overdue to a proposal that leaves as soon as the radio is free.
+    fn answer_overdue_at(&self, robot: &Onboard, proposal: &Proposal) -> Nanos {
+        // The answer has both plans, and may have to wait for one other bulletin. On a shared
+        // channel, the partner is taken to wait at most twice as long as this robot does.
+        let sending = self.bandwidth.time_for(4 * proposal.bytes());
+        let leaves = robot.now().max(robot.radio_free_at());
+        leaves
+            .saturating_add(sending)
+            .saturating_add(self.round_trip)
+            .saturating_add(robot.access_delay.saturating_mul(2))
+    }
+
+    /// The robot and a partner, before and after they plan together; `None` if that changes nothing.
+    fn plan_with<'a>(
+        &self,
+        robot: &'a Onboard,
+        board: &'a Board,
+        partner: ContainerId,
+    ) -> Option<([Party<'a>; 2], [Party<'a>; 2])> {
+        let before = [
+            Party::of(robot)?,
+            reckon(robot, partner, board.of(partner)?)?,
+        ];
+        let mut after = before.clone();
+        self.improve(robot, &mut after, &[]);
+        let [old, new] = [&before, &after].map(|it| it.each_ref().map(|party| &party.route));
         // The planner drops a task whose worth has decayed to nothing, and an idle robot would take it again.
-        let drops_task = before
-            .iter()
+        let drops_task = old
+            .into_iter()
             .flatten()
-            .any(|task| !routes.iter().any(|route| route.contains(task)));
-        if drops_task || routes == before.each_ref() {
+            .any(|task| !new.iter().any(|route| route.contains(task)));
+        if drops_task || new == old {
             return None;
         }
-        let [own, other] = parties;
+        Some((before, after))
+    }
+
+    fn propose(&self, robot: &Onboard, board: &Board, partner: ContainerId) -> Option<Proposal> {
+        let theirs = board.of(partner)?;
+        let (_, [own, other]) = self.plan_with(robot, board, partner)?;
         // No two proposals have the same stamp, and the robot's next plan has a greater one.
         let stamp = board.own_stamp().max(robot.now()) + 1;
         let intent = Intent {
@@ -443,6 +524,13 @@ impl Policy for Exchange {
         publish(robot, board);
         state.pending = None;
         turn.wakes_at = Some(robot.now());
+    }
+
+    fn depart(&self, state: &mut State, turn: &mut Turn<Trade>, to: ContainerId) {
+        if let Some(pending) = state.pending.as_mut().filter(|it| it.to == to) {
+            pending.until = self.answer_overdue_at(turn.robot, &pending.proposal);
+            turn.wakes_at = Some(pending.until);
+        }
     }
 
     fn meet(&self, state: &mut State, neighbour: ContainerId) {

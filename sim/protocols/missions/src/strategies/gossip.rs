@@ -15,8 +15,10 @@
 //! | a neighbour has not confirmed in time | after each beacon, and then less and less often |
 //!
 //! A bulletin is written when the radio is free, so none waits behind one that it replaces. If
-//! messages take time to process, a robot also pauses after each, so that no queue builds up.
+//! messages take time to process, a robot also pauses after each, so that no queue builds up. On a
+//! shared channel, "at once" means after a jitter (`access`).
 
+mod access;
 mod bulletin;
 mod neighbourhood;
 
@@ -29,6 +31,7 @@ use huddle_model::random::{Purpose, combine, draw, unit};
 use huddle_model::time::Nanos;
 use huddle_protocol::Serializable;
 
+use self::access::{Access, is_slow, max_jitter};
 pub(super) use self::bulletin::set_bytes;
 use self::bulletin::{Bulletin, Summary};
 pub(crate) use self::neighbourhood::BACK_OFF_BEACONS;
@@ -74,6 +77,10 @@ pub trait Policy: Send + Sync + 'static {
     ) {
     }
 
+    /// Its unicast to a neighbour has waited for a shared channel, and leaves now. A time-out for the
+    /// answer should begin here.
+    fn depart(&self, _state: &mut Self::State, _turn: &mut Turn<Self::Unicast>, _to: ContainerId) {}
+
     /// A neighbour has come.
     fn meet(&self, _state: &mut Self::State, _neighbour: ContainerId) {}
 
@@ -114,6 +121,8 @@ pub struct Turn<'a, U = ()> {
     pub unicast: Option<(ContainerId, U)>,
     /// When it wants to decide again, even without news.
     pub wakes_at: Option<Nanos>,
+    /// Whether it has yet to send its plan to some neighbour.
+    pub(crate) has_unsent_plan: bool,
 }
 
 /// A policy as a strategy. Robots send each other what they lack of tasks and of the plans on their
@@ -138,6 +147,9 @@ pub struct Memory<P: Policy> {
     sightings: Sightings,
     /// When the pause after its last bulletin ends.
     quiet_until: Nanos,
+    access: Access,
+    /// When a neighbour last said something to this robot alone.
+    addressed_at: Option<Nanos>,
     /// When each [`Alarm`] rings.
     alarms: [Option<Nanos>; ALARMS.len()],
 }
@@ -172,6 +184,8 @@ impl<P: Policy> Clone for Memory<P> {
             unicasts: self.unicasts.clone(),
             sightings: self.sightings,
             quiet_until: self.quiet_until,
+            access: self.access,
+            addressed_at: self.addressed_at,
             alarms: self.alarms,
         }
     }
@@ -193,6 +207,9 @@ enum Alarm {
 
 const ALARMS: [Alarm; 4] = [Alarm::Decide, Alarm::Review, Alarm::Wake, Alarm::Speak];
 
+/// The timer that expires when the robot is clear to send on a shared channel.
+const CLEAR_TO_SEND: u32 = ALARMS.len() as u32;
+
 impl<P: Policy> Memory<P> {
     /// Sets an alarm, unless it rings by then anyway.
     fn set(&mut self, alarm: Alarm, now: Nanos, at: Nanos, radio: &mut Radio<Message<P>>) {
@@ -204,13 +221,31 @@ impl<P: Policy> Memory<P> {
     }
 
     /// When the next bulletin is due and the radio is free, if any is due.
-    fn speaks_at(&self, robot: &Onboard) -> Option<Nanos> {
+    fn due_at(&self, robot: &Onboard) -> Option<Nanos> {
         let due = if self.unicasts.is_empty() {
             self.neighbourhood.speaks_at()?
         } else {
             robot.now()
         };
         Some(due.max(robot.radio_free_at()).max(self.quiet_until))
+    }
+
+    fn is_due(&self, robot: &Onboard) -> bool {
+        self.due_at(robot).is_some_and(|at| at <= robot.now())
+    }
+
+    /// Whether it talks with a single neighbour. No other robot reacts to that, so it needs no jitter.
+    fn is_in_dialogue(&self, robot: &Onboard) -> bool {
+        !self.unicasts.is_empty() || self.addressed_at == Some(robot.now())
+    }
+
+    /// When it takes the next step towards a bulletin, unless it waits for the channel.
+    fn speaks_at(&self, robot: &Onboard) -> Option<Nanos> {
+        match self.access {
+            Access::Asked => None,
+            Access::Jitter(until) if !self.is_in_dialogue(robot) => Some(until),
+            _ => self.due_at(robot),
+        }
     }
 }
 
@@ -234,6 +269,8 @@ impl<P: Policy> Gossip<P> {
             now: robot.now(),
             beacon: self.beacon,
             round_trip: self.round_trip,
+            // Neighbours are taken to wait about as long as this robot does.
+            queueing: max_jitter(robot).saturating_add(robot.access_delay),
             jitter: unit(combine(bits, 0)),
         }
     }
@@ -258,6 +295,7 @@ impl<P: Policy> Gossip<P> {
             board: &mut memory.board,
             unicast: None,
             wakes_at: None,
+            has_unsent_plan: memory.neighbourhood.has_unsent_plan(),
         };
         act(&mut memory.state, &mut turn);
         let Turn {
@@ -275,6 +313,46 @@ impl<P: Policy> Gossip<P> {
         }
     }
 
+    /// Takes the next step towards a bulletin.
+    fn contend(&self, memory: &mut Memory<P>, robot: &mut Onboard, radio: &mut Radio<Message<P>>) {
+        if memory.access == Access::Asked {
+            return;
+        }
+        if !memory.is_due(robot) {
+            // Another robot has said it meanwhile.
+            memory.access = Access::Idle;
+        } else if robot.channel().is_none() {
+            self.speak(memory, robot, radio);
+        } else if memory.access == Access::Idle && !memory.is_in_dialogue(robot) {
+            let bits = draw(self.seed, Purpose::Jitter, robot.id().0.into(), robot.now());
+            let delay = unit(bits) * max_jitter(robot) as f64;
+            memory.access = Access::Jitter(robot.now().saturating_add(delay as Nanos));
+        } else {
+            memory.access = Access::Asked;
+            radio.wake_when_clear(CLEAR_TO_SEND);
+        }
+    }
+
+    /// The robot has won the shared channel.
+    fn use_channel(
+        &self,
+        memory: &mut Memory<P>,
+        robot: &mut Onboard,
+        radio: &mut Radio<Message<P>>,
+    ) {
+        memory.access = Access::Idle;
+        if !memory.is_due(robot) {
+            return;
+        }
+        let partner = memory.unicasts.keys().next().copied();
+        self.speak(memory, robot, radio);
+        if let Some(to) = partner {
+            self.take_turn(memory, robot, radio, |state, turn| {
+                self.policy.depart(state, turn, to);
+            });
+        }
+    }
+
     /// Sends one bulletin: a unicast if any waits, or else to all neighbours.
     fn speak(&self, memory: &mut Memory<P>, robot: &Onboard, radio: &mut Radio<Message<P>>) {
         self.update(memory, robot);
@@ -286,7 +364,7 @@ impl<P: Policy> Gossip<P> {
             Some(to) => (FixedBitSet::from_iter([to.index()]), FixedBitSet::new()),
             None => (
                 summary.neighbours.clone(),
-                neighbourhood.take_overdue(robot.now()),
+                neighbourhood.take_overdue(robot.now(), is_slow(robot)),
             ),
         };
         let unicast = unicast.map(|it| {
@@ -325,11 +403,7 @@ impl<P: Policy> Gossip<P> {
             return;
         }
         if let Alarm::Speak = alarm {
-            // Another robot may have said it meanwhile.
-            if memory.speaks_at(robot).is_some_and(|at| at <= now) {
-                self.speak(memory, robot, radio);
-            }
-            return;
+            return self.contend(memory, robot, radio);
         }
         if memory.sightings.are_too_many(now) {
             return memory.set(Alarm::Wake, now, now.saturating_add(self.beacon), radio);
@@ -361,6 +435,8 @@ impl<P: Policy> MissionStrategy for Gossip<P> {
             unicasts: BTreeMap::new(),
             sightings: Sightings::default(),
             quiet_until: 0,
+            access: Access::Idle,
+            addressed_at: None,
             alarms: [None; ALARMS.len()],
         }
     }
@@ -397,6 +473,9 @@ impl<P: Policy> MissionStrategy for Gossip<P> {
                     memory.set(Alarm::Decide, now, after_interval, radio);
                     self.update(memory, robot);
                 }
+                if message.unicast.is_some() {
+                    memory.addressed_at = Some(now);
+                }
                 let took = self.bandwidth.time_for(message.bytes as usize);
                 let clock = self.clock(robot);
                 memory.neighbourhood.hear(from, &message, took, clock);
@@ -405,6 +484,7 @@ impl<P: Policy> MissionStrategy for Gossip<P> {
                         .hear(state, turn, from, message.unicast.as_ref());
                 });
             }
+            MissionEvent::Timer(CLEAR_TO_SEND) => self.use_channel(memory, robot, radio),
             MissionEvent::Timer(timer) => self.ring(ALARMS[timer as usize], memory, robot, radio),
         }
         if let Some(at) = memory.speaks_at(robot) {

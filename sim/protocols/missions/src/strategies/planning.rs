@@ -10,6 +10,7 @@ use itertools::Itertools;
 use crate::{Briefing, Onboard};
 
 /// A robot, where and when it can set off anew, and the tasks that it has not begun.
+#[derive(Clone)]
 pub struct Party<'a> {
     pub host: Host<'a>,
     pub robot: Robot,

@@ -1,16 +1,18 @@
 //! The outcome of a mission: its verdict, its log, and what the user should know about its end.
 
 use huddle_model::ContainerId;
-use huddle_model::time::Nanos;
-use huddle_model::wording::{count, counted};
+use huddle_model::time::{MILLISECOND, Nanos};
+use huddle_model::wording::{count, counted, milliseconds};
 use huddle_problem::diagnostic::quoted;
 use huddle_problem::outcome::{Outcome, Verdict};
 use huddle_problem::plan::Plan;
-use huddle_runtime::ending::{Ended, Ending};
-use huddle_runtime::world::World;
+use huddle_runtime::Traffic;
+use huddle_runtime::ending::{Ended, Ending, is_overload};
 
 use super::MissionWorld;
-use crate::log::{GivenUp, MAX_WAYPOINTS, MissionLog, Standstill, VisitOutcome, Waypoint};
+use crate::log::{
+    GivenUp, MAX_WAYPOINTS, MissionLog, RadioLog, Standstill, VisitOutcome, Waypoint,
+};
 
 impl MissionWorld {
     pub(super) fn outcome(&mut self, mut ended: Ended) -> Outcome {
@@ -24,7 +26,7 @@ impl MissionWorld {
         } else {
             ended.at
         };
-        let mut log = self.close_log(last_moment);
+        let mut log = self.close_log(last_moment, &mut ended.traffic);
 
         ended.at = log.ended_at;
         let is_final = ended.ending == Ending::Quiescent || log.given_up == Some(GivenUp::Stalled);
@@ -32,6 +34,7 @@ impl MissionWorld {
         let is_complete = log.given_up.is_none() && deadlock.is_none();
         let given_up = log.given_up.map(|cause| warning(cause, plan));
         ended.warnings.extend(deadlock.or(given_up));
+        ended.warnings.extend(warn_of_overload(&log.radio, plan));
         let verdict = if ended.ending == Ending::Quiescent && is_complete {
             Verdict::Completed
         } else {
@@ -75,9 +78,10 @@ impl MissionWorld {
     }
 
     /// The log of a run whose last event was at this time, unless the world has ended it.
-    fn close_log(&mut self, last_event: Nanos) -> MissionLog {
-        self.advance(last_event);
+    fn close_log(&mut self, last_event: Nanos, traffic: &mut Traffic) -> MissionLog {
+        self.advance_robots(last_event);
         self.now = self.ended_at.unwrap_or(last_event.max(self.changed_at));
+        self.close_radio_log(traffic);
         self.log.undone = self.undone();
         self.log.standstills = self.standstills();
         let nodes = self.briefing.instance.container.nodes();
@@ -99,6 +103,19 @@ fn warn_of_deadlock(standstills: &[Standstill], plan: &Plan) -> Option<String> {
         quoted(plan.instance.request.name(first.task)),
         first.describe(&plan.instance)
     ))
+}
+
+fn warn_of_overload(radio: &RadioLog, plan: &Plan) -> Option<String> {
+    if radio.dropped_frames == 0 && !is_overload(radio.longest_wait, plan) {
+        return None;
+    }
+    let wait = milliseconds(radio.longest_wait as f64 / MILLISECOND as f64);
+    let mut text = format!("The network is overloaded: a message waited {wait} for the radio");
+    if radio.dropped_frames > 0 {
+        let frames = counted(radio.dropped_frames, "frame");
+        text += &format!(", and full queues dropped {frames}");
+    }
+    Some(text + ".")
 }
 
 fn warn_of_absence(away: &[ContainerId], plan: &Plan) -> Option<String> {

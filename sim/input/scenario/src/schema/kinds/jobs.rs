@@ -45,6 +45,7 @@ impl Reading for Jobs {
             "bidding.auction" | "bidding.gossip_interval" | "bidding.start" => {
                 "each job has an auction of its own, which begins when it arrives"
             }
+            "network.channel" => super::ONLY_ROBOTS_SHARE_A_CHANNEL,
             "events.request" => "the jobs that come later are those of the `workload`",
             "run.threads" => "one thread simulates jobs; several seeds run in parallel",
             _ => return None,

@@ -34,6 +34,7 @@ impl Reading for Mission {
             "solvers",
             "bidding.gossip_interval",
             "bidding.bid",
+            "network.channel",
         ]
     }
 

@@ -39,6 +39,8 @@ pub struct Clock {
     pub now: Nanos,
     pub beacon: Nanos,
     pub round_trip: Nanos,
+    /// How long a bulletin that is due may wait for a shared channel.
+    pub queueing: Nanos,
     /// A random number from 0 to 1. It lets one of several robots speak first.
     pub jitter: f64,
 }
@@ -69,6 +71,7 @@ impl Clock {
         self.now
             .saturating_add(wait)
             .saturating_add(self.round_trip)
+            .saturating_add(self.queueing)
     }
 }
 
@@ -266,7 +269,10 @@ impl Neighbourhood {
     }
 
     /// Counts what has not been confirmed in time as lacking. Returns the neighbours that are overdue.
-    pub fn take_overdue(&mut self, now: Nanos) -> FixedBitSet {
+    ///
+    /// On a slow shared channel, a silent neighbour has most likely heard all, and waits for its turn.
+    /// If each robot repeated all plans for it, that turn would never come. So each repeats its own.
+    pub fn take_overdue(&mut self, now: Nanos, is_channel_slow: bool) -> FixedBitSet {
         let is_overdue = |it: &Neighbour| it.overdue_at.is_some_and(|at| at <= now);
         let overdue = self.neighbours.iter().filter(|it| is_overdue(it));
         let overdue = Vec::from_iter(overdue.cloned());
@@ -274,11 +280,17 @@ impl Neighbourhood {
         for neighbour in &overdue {
             if neighbour.requests < REQUESTS_PER_DOUBLING {
                 for item in own.beyond(&neighbour.summary) {
-                    self.note_lack(item, neighbour.node);
+                    if !is_channel_slow || item == Item::Plan(self.id) {
+                        self.note_lack(item, neighbour.node);
+                    }
                 }
             }
         }
         overdue.iter().map(|it| it.node.index()).collect()
+    }
+
+    pub fn has_unsent_plan(&self) -> bool {
+        self.lacking.contains_key(&Item::Plan(self.id))
     }
 
     pub fn summary(&self) -> Arc<Summary> {
