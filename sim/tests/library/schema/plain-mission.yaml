@@ -7,4 +7,4 @@ mapping: {t: a}
 routes: {objective: makespan}
 mission: {}
 bidding: {strategy: {nearest: {}}}
-network: {fading: {range: 100}}
+network: {fading: {range: 100}, channel: {}}
