@@ -356,7 +356,14 @@ function jobNumbers(time) {
   }
   const scene = sceneAt(time);
   const main = RESOURCES[MAP.resource];
-  const { arrived, running, waiting, refused, lost: gone } = countsAt(time);
+  const {
+    arrived,
+    running,
+    waiting,
+    refused,
+    abandoned,
+    lost: gone,
+  } = countsAt(time);
   const isOver = SUMMARY.jobs.finished > 0 && time >= RUN.end;
   const mean = SUMMARY.allocated[main];
   const [share, ofWhat] = inUseAt(time);
@@ -421,7 +428,7 @@ function jobNumbers(time) {
     inUse,
     [
       (refused > 0 ? approximateAt(time) : "") + formatNumber(refused),
-      `of ${counted(arrived, JOB)} refused${refused > 0 && first !== undefined ? `, from ${formatDuration(first)} on` : ""}${waiting > 0 ? `; ${approximateAt(time)}${formatNumber(waiting)} wait` : ""}`,
+      `of ${counted(arrived, JOB)} refused${refused > 0 && first !== undefined ? `, from ${formatDuration(first)} on` : ""}${waiting > 0 ? `; ${approximateAt(time)}${formatNumber(waiting)} wait` : ""}${abandoned > 0 ? `; ${formatNumber(abandoned)} abandoned` : ""}`,
     ],
     [
       approximateAt(time) +
@@ -892,9 +899,13 @@ function showUnplaced() {
   if (UNPLACED.length === 0) {
     return;
   }
-  const { waiting, refused, lost } = SUMMARY.jobs;
+  const { waiting, refused, abandoned = 0, lost } = SUMMARY.jobs;
   const others =
-    waiting + refused + lost - sumOf(UNPLACED.map(({ jobs }) => jobs));
+    waiting +
+    refused +
+    abandoned +
+    lost -
+    sumOf(UNPLACED.map(({ jobs }) => jobs));
   byId("unplaced").hidden = false;
   byId("unplaced").append(
     scrollFrame(
