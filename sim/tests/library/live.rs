@@ -26,6 +26,7 @@ use huddle_sim::runtime::{Control, RuntimeError, virtual_time};
 fn plan(instance: Instance) -> Plan {
     Plan {
         files: Vec::new(),
+        tables: Default::default(),
         name: "test".to_owned(),
         description: String::new(),
         source: Arc::from(""),
