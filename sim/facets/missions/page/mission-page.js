@@ -324,6 +324,47 @@ function addCountChart(caption, key, color) {
   });
 }
 
+/** The load of the channel and its collisions, if robots share one. */
+function addChannelCharts() {
+  const rows = MISSION.channel;
+  if (!rows) {
+    return;
+  }
+  const starts = rows.map((row) => micros(row.time_ms));
+  const shares = rows.map((row) => 100 * row.busiest);
+  addChart(
+    "Load of the channel",
+    "the share of time in which the busiest robot hears or sends a frame, in %",
+    130,
+    (/** @type {object} */ plot) => {
+      addYAxis(plot, 0, Math.ceil(highest(shares)));
+      addLine(
+        plot,
+        starts,
+        shares,
+        { color: COLORS.blue },
+        (/** @type {number} */ share) => `${share.toFixed(1)}%`,
+      );
+    },
+  );
+  const collisions = rows.map((row) => row.collisions);
+  addChart(
+    "Messages lost in collisions",
+    "in each step of the line above",
+    130,
+    (/** @type {object} */ plot) => {
+      addYAxis(plot, 0, highest(collisions));
+      addLine(
+        plot,
+        starts,
+        collisions,
+        { color: COLORS.ink },
+        (/** @type {number} */ count) => counted(count, "message"),
+      );
+    },
+  );
+}
+
 /**
  * The bars of a visit in the schedule: the wait for a team, and the work.
  *
@@ -534,6 +575,7 @@ extendViewer(() => ({
       addCountChart("Open tasks", "open", "blue");
       addCountChart("Tasks held twice", "held_twice", "ink");
       addSchedule();
+      addChannelCharts();
       bindZoom();
     }
   },

@@ -35,6 +35,8 @@ import { RUN } from "huddle/run.js";
  *
  * @typedef {{time_ms: number, open: number, held_twice: number, done: number}} Progress
  *
+ * @typedef {{time_ms: number, busiest: number, mean: number, collisions: number}} ChannelRow
+ *
  * @typedef {object} Mission
  * @property {number} start_ms The earliest shift, from which all times count.
  * @property {number} ended_ms
@@ -46,6 +48,7 @@ import { RUN } from "huddle/run.js";
  * @property {Task[]} tasks
  * @property {Visit[]} visits
  * @property {Progress[]} progress
+ * @property {ChannelRow[]} [channel] The load of a shared channel.
  */
 
 /**
