@@ -307,7 +307,7 @@ class Scenario:
 
     @property
     def tables(self) -> list[str]:
-        """For each table that the scenario names, a line with its layout and the roles and units of its columns."""
+        """A line for each table that it names, with the roles and units of the columns."""
         return self._read_plan().tables
 
     @property

@@ -167,6 +167,8 @@ def test_a_condition_compares_a_timedelta_with_those_of_nodes():
 def test_a_scenario_says_how_its_tables_were_read(tmp_path):
     (tmp_path / "bids.csv").write_text("item,bidder,amount\nlamp,ida,10\n")
     (tmp_path / "it.yaml").write_text(
-        "version: 1\nname: it\ncontainer: {nodes: {ida: {type: b}}}\nrequest: {scores: bids.csv}\nmapping: {lot: b}\n"
+        "version: 1\nname: it\ncontainer: {nodes: {ida: {type: b}}}\n"
+        "request: {scores: bids.csv}\nmapping: {lot: b}\n"
     )
-    assert huddle.Scenario.load(tmp_path / "it.yaml").tables == ["bids.csv: 1 bid; bidder, lot item, value amount"]
+    scenario = huddle.Scenario.load(tmp_path / "it.yaml")
+    assert scenario.tables == ["bids.csv: 1 bid; bidder, lot item, value amount"]
