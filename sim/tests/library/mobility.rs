@@ -23,7 +23,7 @@ use huddle_sim::runtime::explore::{Conclusion, FaultBudget, Settings};
 use huddle_sim::scenario::{Overrides, load, load_text};
 use proptest::prelude::*;
 
-use crate::support::{quick_or_thorough, scaled};
+use crate::support::{quick_or_thorough, sample_size};
 
 const STRAIGHT_DRIVE: &str = "\
 version: 1
@@ -254,7 +254,7 @@ fn handovers_are_those_that_small_steps_find() {
     const STEP: f64 = 0.001;
     let mut compared = 0;
     let mut lost = 0;
-    for number in 0..scaled(120) {
+    for number in 0..sample_size(120) {
         let between =
             |which: u64, low: f64, high: f64| low + random(1_000 + number, which) * (high - low);
         let places: Vec<Point> = (0..9)
@@ -387,7 +387,7 @@ fn handovers_are_those_that_small_steps_find() {
         }
     }
     assert!(
-        compared > scaled(400) && lost > quick_or_thorough(1, 12),
+        compared > sample_size(400) && lost > quick_or_thorough(1, 12),
         "{compared} compared, {lost} lost"
     );
 }

@@ -5,7 +5,7 @@ use itertools::Itertools;
 
 use super::auction::{Auction, Reserves, Tie, position};
 use super::{market, payments, random_values};
-use crate::support::{Dice, cases, plan_of_text, run};
+use crate::support::{Dice, cases, from_environment, plan_of_text, run, sample_size};
 
 #[test]
 fn a_supplier_that_is_needed_is_compared_with_the_stitching_that_needs_it_least() {
@@ -42,7 +42,7 @@ fn a_supplier_that_is_needed_is_compared_with_the_stitching_that_needs_it_least(
 #[test]
 fn an_assignment_has_the_same_payments_as_the_search_for_any_problem_finds() {
     let mut needed = 0;
-    for seed in 0..cases("HUDDLE_CASES", 300) {
+    for seed in 0..from_environment("HUDDLE_CASES", sample_size(300)) {
         let dice = &mut Dice { seed, thrown: 0 };
         let [nodes, lots] = [2 + dice.below(5), 3 + dice.below(6)];
         let values = random_values(dice, nodes, lots, [-1_000, -500][seed as usize % 2]);

@@ -9,7 +9,7 @@ use itertools::Itertools;
 
 use super::auction::{Auction, Reserves, Tie, position};
 use super::{assert_mean, payments};
-use crate::support::{Dice, cases, plan_of_text, run};
+use crate::support::{Dice, cases, from_environment, plan_of_text, run, sample_size};
 
 #[test]
 fn searches_find_the_optimum_with_outside_options_and_heuristics_keep_the_reserves() {
@@ -97,7 +97,7 @@ bidding: {{payment: vcg}}"
             );
             payments(&text).revenue.unwrap()
         };
-        let revenues = (0..huddle_samples::effort::sample_size(500))
+        let revenues = (0..from_environment("HUDDLE_CASES", sample_size(500)))
             .map(revenue)
             .collect_vec();
         assert_mean(&revenues, expected, &format!("{bidders} bidders"));

@@ -12,7 +12,7 @@ use itertools::Itertools;
 
 use super::auction::{Auction, Reserves, Tie};
 use super::payments;
-use crate::support::{Dice, cases, outcome, plan_of_text, run};
+use crate::support::{Dice, cases, from_environment, outcome, plan_of_text, run, sample_size};
 
 const BIDDINGS: [&str; 5] = [
     "strategy: ascending, payment: price",
@@ -59,7 +59,7 @@ fn each_auction_that_came_to_rest_has_raised_what_a_run_pays_that_ends_with_it()
 #[test]
 fn an_auction_that_a_fault_interrupts_has_raised_nothing() {
     let [mut at_rest, mut interrupted] = [0; 2];
-    for seed in 0..cases("HUDDLE_CASES", 300) {
+    for seed in 0..from_environment("HUDDLE_CASES", sample_size(300)) {
         let dice = &mut Dice { seed, thrown: 0 };
         let auction = Auction::random(dice, Reserves::None, &[Tie::None, Tie::Diff]);
         let bidding = BIDDINGS[dice.below(BIDDINGS.len())];
