@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 use std::fs::File;
-use std::io::{self, BufReader, BufWriter, Read, Seek, SeekFrom, Write};
+use std::io::{self, BufWriter, Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
 
@@ -133,7 +133,7 @@ pub(crate) fn read_file<T>(
 /// When it is missing or damaged.
 pub fn read_json<T: DeserializeOwned>(path: &Path) -> Result<T, ReadError> {
     read_file(path, MAX_WHOLE_BYTES, |file| {
-        Ok(serde_json::from_reader(BufReader::new(file))?)
+        Ok(serde_json::from_str(&io::read_to_string(file)?)?)
     })
 }
 

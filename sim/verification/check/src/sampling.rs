@@ -1,7 +1,6 @@
 //! Random schedules, for scenarios with too many states to explore. They can find a counterexample,
 //! but prove nothing.
 
-use huddle_problem::model::order::OrderSlice;
 use huddle_protocol::Protocol;
 use rand::RngExt;
 use rand_chacha::ChaCha8Rng;
@@ -70,7 +69,7 @@ pub fn sample(
             .collect();
         let dated = |step| (since.get(&step).copied().unwrap_or(run.steps.len()), step);
         choices.extend(run.choices(rules.order).into_iter().map(dated));
-        choices.order();
+        choices.sort();
         let Some(newest) = choices.len().checked_sub(1) else {
             return Some(Sampled::Quiescent);
         };
