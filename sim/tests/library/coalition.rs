@@ -18,7 +18,7 @@ use huddle_sim::solver::{Limits, SolvedComponent, Status, exact, exhaustive};
 
 use crate::support::sketch::{Sketch, nshare, over, share, soft};
 use crate::support::{
-    cases, from_environment, plan_of_text, quick_or_thorough, scaled, varied_latency,
+    cases, from_environment, plan_of_text, quick_or_thorough, sample_size, scaled, varied_latency,
 };
 
 /// A plan in which every `order` gives another message order, with different gossip intervals,
@@ -317,7 +317,7 @@ fn thirds(seed: u64) -> (Coalition, Vec<Retained>) {
 #[test]
 fn merging_sets_gives_the_selection_from_all_their_bids() {
     let mut with_ceilings = 0;
-    for seed in 0..cases("HUDDLE_INSTANCES", 600) {
+    for seed in 0..from_environment("HUDDLE_INSTANCES", sample_size(600)) {
         let (strategy, thirds) = thirds(seed);
         let problem = strategy.problem();
         let all: Vec<BidId> = thirds.iter().flat_map(Retained::ids).collect();

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use huddle_record::{Measured, Recording};
 use huddle_runtime::Control;
-use huddle_samples::effort::scaled;
+use huddle_samples::effort::{sample_size, scaled};
 use huddle_samples::instances::{self, Mix};
 use huddle_scenario as scenario;
 use huddle_solver::exhaustive;
@@ -122,7 +122,7 @@ fn no_alternative_to_an_optimum_is_better_and_each_is_what_brute_force_finds() {
 fn a_swap_has_a_gain_exactly_if_it_breaks_nothing_and_it_is_the_difference_in_welfare() {
     let mut valid = 0;
     let mut broken = 0;
-    for seed in 0..scaled(150) {
+    for seed in 0..sample_size(150) {
         let plan = Plan::new(
             "random",
             instances::random(4_000 + seed, &Mix::everything()),
@@ -166,7 +166,7 @@ fn a_swap_has_a_gain_exactly_if_it_breaks_nothing_and_it_is_the_difference_in_we
         }
     }
     assert!(
-        valid > scaled(200) && broken > scaled(200),
+        valid > sample_size(200) && broken > sample_size(200),
         "{valid} valid, {broken} broken"
     );
 }

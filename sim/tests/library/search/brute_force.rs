@@ -164,7 +164,7 @@ fn small_problems_are_solved_and_proven_and_ties_go_to_the_lowest_nodes() {
 #[test]
 fn a_search_that_is_cut_short_never_understates_its_gap() {
     let mut missed = 0;
-    for seed in 0..instances(3_000) {
+    for seed in 0..instances(3_000).max(600) {
         let case = random_case(seed);
         let (optimum, _) = best(&case);
         for budget in [0, 1_000, 5_000] {

@@ -203,8 +203,7 @@ pub fn capacity(amount: u64) -> FreeCapacity {
     capacity
 }
 
-/// The number of cases: `HUDDLE_INSTANCES`, or else a fifth of `thorough`, and all of them if
-/// `HUDDLE_THOROUGH` is set.
+/// The number of cases: `HUDDLE_INSTANCES`, or else a scaled share of `thorough`.
 pub fn instances(thorough: u64) -> u64 {
     let default = huddle_samples::effort::scaled(thorough);
     std::env::var("HUDDLE_INSTANCES").map_or(default, |text| text.parse().expect("a number"))

@@ -196,7 +196,7 @@ fn small_problems_with_paths_are_solved_and_proven() {
 #[test]
 fn a_search_with_paths_that_is_cut_short_never_understates_its_gap() {
     let mut missed = 0;
-    for seed in 0..instances(1_000) {
+    for seed in 0..instances(1_000).max(200) {
         let case = random_case(seed);
         let optimum = optimum(&case);
         for budget in [0, 1_000, 5_000, 20_000] {

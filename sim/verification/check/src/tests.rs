@@ -9,7 +9,7 @@ use huddle_problem::model::{
 };
 use huddle_problem::plan::Plan;
 use huddle_protocol::{AnyStrategy, AnyValue, Strategy};
-use huddle_samples::effort::scaled;
+use huddle_samples::effort::{sample_size, scaled};
 use huddle_samples::instances::{self, Mix};
 use itertools::{Itertools, iproduct};
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -180,7 +180,7 @@ fn gathering_before_gossip_is_described_soundly_and_converges() {
 /// Checks `coalition` with one parameter set.
 fn assert_sound_and_convergent(parameter: &str, value: i64) {
     let mut compared = 0;
-    for seed in 0..scaled(8) {
+    for seed in 0..sample_size(8) {
         let mut plan = tiny(seed);
         let key = parameter.to_owned();
         plan.bidding.parameters.insert(key, Value::Integer(value));

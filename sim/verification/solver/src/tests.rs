@@ -5,7 +5,7 @@ use huddle_problem::model::{
 use super::evolutionary::Evolution;
 use super::repair::Repair;
 use super::*;
-use huddle_samples::effort::scaled;
+use huddle_samples::effort::{sample_size, scaled};
 use huddle_samples::instances::{Mix, feasible, random};
 
 fn mixes() -> [Mix; 5] {
@@ -92,7 +92,7 @@ fn no_solver_is_better_than_the_optimum_and_no_bound_is_below_it() {
 
 #[test]
 fn the_same_seed_gives_the_same_result_and_another_seed_another() {
-    let instances: Vec<Instance> = (0..scaled(20))
+    let instances: Vec<Instance> = (0..sample_size(20))
         .map(|seed| random(seed, &Mix::everything()))
         .collect();
     for solver in general() {
