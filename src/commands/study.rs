@@ -328,7 +328,8 @@ fn distribution(variant: &VariantSummary, facets: Facets) -> String {
             continue;
         };
         let is_main = metric.is_main && !superseded.contains(&metric.key);
-        if !(is_main || metric.key == "reassignments") || !variant.shows(key) {
+        let is_detail = ["reassignments", "frame_collisions", "channel_busy"].contains(&metric.key);
+        if !(is_main || is_detail) || !variant.shows(key) {
             continue;
         }
         let text = |value| metric.unit.text(value);

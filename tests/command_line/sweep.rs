@@ -525,3 +525,24 @@ run: {until: {time: 20s}}
     assert!(compares("5s,10s"));
     assert!(!compares("5s,100s"));
 }
+
+#[test]
+fn a_study_of_missions_shows_the_channel_and_counts_a_broadcast_once() {
+    let place = Place::with(&[]);
+    let ended = place.run(&format!(
+        "sweep {}/scenarios/missions/shared-channel.yaml --name it --no-charts --seeds 2 \
+         --set request.nodes.task.replicas=8 --vary network.channel=none,{{}}",
+        env!("CARGO_MANIFEST_DIR")
+    ));
+    assert_eq!(ended.code, Some(0), "{ended:?}");
+    let study = std::fs::read_to_string(place.path("output/it/sweep/study.json")).unwrap();
+    let study: serde_json::Value = serde_json::from_str(&study).unwrap();
+    let is_main = |key: &str| {
+        study["main_metrics"]
+            .as_array()
+            .unwrap()
+            .contains(&key.into())
+    };
+    assert!(is_main("transmitted_bytes") && is_main("channel_busy") && !is_main("bytes"));
+    assert!(ended.output.contains("busy share"), "{ended:?}");
+}

@@ -81,7 +81,7 @@ pub fn add_rows(rows: &mut Rows, summary: &Summary, mission: &MissionSummary) {
     let channel = mission.channel_busy.zip(mission.frame_collisions);
     let channel = channel.map(|(busy, collisions)| {
         format!(
-            "busy for up to {} of the time; {} lost in collisions",
+            "the busiest robot hears or sends for {} of the mission; {} lost in collisions",
             Unit::Share.text(busy),
             counted(collisions, "message")
         )

@@ -62,8 +62,8 @@ pub struct RadioLog {
     pub unsent_bytes: u64,
     /// The frames for which a queue had no room.
     pub dropped_frames: u64,
-    /// The longest that a robot has waited to begin a transmission.
-    pub longest_wait: Nanos,
+    /// The longest that a message has spent in a jitter, in a queue and on the air together.
+    pub longest_delay: Nanos,
     /// When each frame was queued that had to wait for the shared channel, by the number of its
     /// transmission.
     pub queued_at: BTreeMap<u32, Nanos>,
@@ -82,8 +82,8 @@ impl RadioLog {
         self.transmitted_bytes += u64::from(transmission.bytes);
     }
 
-    pub(crate) fn note_wait(&mut self, wait: Nanos) {
-        self.longest_wait = self.longest_wait.max(wait);
+    pub(crate) fn note_delay(&mut self, delay: Nanos) {
+        self.longest_delay = self.longest_delay.max(delay);
     }
 }
 

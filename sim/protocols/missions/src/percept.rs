@@ -129,6 +129,8 @@ pub struct Action {
     pub route: Option<Vec<RequestId>>,
     /// Whether it wants to be told when it is clear to send.
     pub asks_for_channel: bool,
+    /// For how long it holds a message back before it does so.
+    pub jitter: Option<Nanos>,
     /// The tasks of which it has learned that they are done or expired, for the log alone.
     pub closed: Vec<RequestId>,
     /// The delay of a timer that it has set, if that is its longest so far.

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use fixedbitset::FixedBitSet;
 use huddle_model::time::Nanos;
+use huddle_model::wording::count;
 use huddle_model::{ContainerId, Local, RequestId};
 use huddle_protocol::{Effects, Input, Protocol, Signal, Timer};
 use itertools::Itertools;
@@ -17,6 +18,10 @@ const DOUBT: Timer = Timer(1 << 31);
 
 /// For so many beacons, a robot waits to hear that another one has finished a task.
 const GRACE_BEACONS: u64 = 3;
+
+/// A robot that wakes itself more often than this at one moment is taken to do so for ever. No limit
+/// on time or on delivered messages would end that.
+const MAX_WAKE_UPS: u64 = 10_000;
 
 pub struct Pilot<S> {
     strategy: S,
@@ -39,6 +44,8 @@ pub struct Agent<M> {
     when_clear: Vec<u32>,
     /// When it has asked for the channel, if it waits for that.
     asked_at: Option<Nanos>,
+    /// In how many steps its timers have expired since time last passed, or a message came.
+    wake_ups: u64,
 }
 
 impl<M> Agent<M> {
@@ -172,6 +179,7 @@ impl<S: MissionStrategy> Protocol for Pilot<S> {
             longest_timer: 0,
             when_clear: Vec::new(),
             asked_at: None,
+            wake_ups: 0,
         }
     }
 
@@ -182,6 +190,9 @@ impl<S: MissionStrategy> Protocol for Pilot<S> {
         now: Nanos,
         effects: &mut E,
     ) {
+        if now > agent.robot.now || matches!(input, Input::Message { .. }) {
+            agent.wake_ups = 0;
+        }
         agent.robot.now = now.max(agent.robot.now);
         let events = match input {
             Input::Percept(percept) => {
@@ -199,11 +210,13 @@ impl<S: MissionStrategy> Protocol for Pilot<S> {
             // The world says when the robot starts.
             _ => return,
         };
+        agent.wake_ups += u64::from(events.iter().any(|it| matches!(it, MissionEvent::Timer(_))));
         let robot = &mut agent.robot;
         let mut radio = Radio {
             sent: Vec::new(),
             timers: Vec::new(),
             when_clear: Vec::new(),
+            jitter: None,
             notes: Vec::new(),
         };
         for event in events {
@@ -252,10 +265,12 @@ impl<S: MissionStrategy> Protocol for Pilot<S> {
             closed.extend(known.difference(&agent.closed).map(RequestId::at));
             agent.closed.clone_from(known);
         }
-        if route.is_some() || asks_for_channel || !closed.is_empty() || longest_timer.is_some() {
+        let uses_channel = asks_for_channel || radio.jitter.is_some();
+        if route.is_some() || uses_channel || !closed.is_empty() || longest_timer.is_some() {
             effects.act(Signal::new(Action {
                 route,
                 asks_for_channel,
+                jitter: radio.jitter,
                 closed,
                 longest_timer,
             }));
@@ -267,6 +282,17 @@ impl<S: MissionStrategy> Protocol for Pilot<S> {
     }
 
     fn failure(&self, agent: &Self::Agent) -> Option<String> {
-        self.strategy.failure(&agent.memory)
+        let is_spinning = agent.wake_ups > MAX_WAKE_UPS;
+        self.strategy.failure(&agent.memory).or_else(|| {
+            is_spinning.then(|| {
+                format!(
+                    "the robot has woken itself {} times without any time passing. A radio is clear \
+                     at once if nothing was sent, or if neither `network.channel` nor \
+                     `network.bandwidth` limits it. Wait for a time above 0 before the next timer \
+                     or `when_clear`",
+                    count(MAX_WAKE_UPS)
+                )
+            })
+        })
     }
 }

@@ -73,6 +73,8 @@ pub struct Radio<M> {
     pub(crate) timers: Vec<(Nanos, u32)>,
     /// The timers that expire when the robot is clear to send.
     pub(crate) when_clear: Vec<u32>,
+    /// For how long the robot holds a message back from now on. That counts as a delay of the radio.
+    pub(crate) jitter: Option<Nanos>,
     pub(crate) notes: Vec<EventKind>,
 }
 
@@ -99,7 +101,8 @@ impl<M> Radio<M> {
 
     /// Sets a timer that expires when the robot is clear to send: all its messages have left, and it
     /// has won the shared channel if there is one. A message that it writes then leaves at once, so
-    /// it does not grow stale in a queue.
+    /// it does not grow stale in a queue. If the radio is clear already, no time passes; a robot that
+    /// keeps asking then ends the run with an error.
     pub fn wake_when_clear(&mut self, timer: u32) {
         self.when_clear.push(timer);
     }

@@ -370,6 +370,9 @@ impl World for MissionWorld {
 
     fn act(&mut self, node: ContainerId, action: &Signal) {
         let action: &Action = action.get().expect("only pilots act in a mission");
+        if let Some(jitter) = action.jitter {
+            self.use_medium(|medium, _| medium.note_jitter(node, jitter));
+        }
         if action.asks_for_channel {
             self.use_medium(|medium, audience| medium.ask_for_channel(node, audience));
         }

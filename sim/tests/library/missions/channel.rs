@@ -21,6 +21,10 @@ fn a_channel_that_cannot_be_simulated_is_refused() {
     for (network, reason) in [
         ("channel: {rate: 0B/s}", "network.channel.rate"),
         ("channel: {rate: -5kB/s}", "network.channel.rate"),
+        ("channel: {rate: 0.5B/s}", "at least 1 byte per second"),
+        ("channel: {rate: 1e9GB/s}", "less than `1e9GB/s`"),
+        ("channel: null", "`none` for no shared channel"),
+        ("channel: ideal", "or `none`"),
         ("channel: {slot: 0s}", "network.channel.slot"),
         ("channel: {slot: 2h}", "at most an hour"),
         ("channel: {overhead: -1}", "network.channel.overhead"),
@@ -53,4 +57,10 @@ fn the_default_slot_is_the_time_of_two_and_a_half_bytes() {
     assert_eq!(slot("{}"), 20_000);
     assert_eq!(slot("{rate: 250B/s}"), 10_000_000);
     assert_eq!(slot("{rate: 1000GB/s}"), 1);
+}
+
+#[test]
+fn the_channel_none_leaves_each_pair_its_own_link() {
+    let plan = load(&crowd(0, 2, 2, "cbba", "channel: none, bandwidth: 1kB/s"));
+    assert!(plan.network.impairment.channel.is_none());
 }

@@ -44,7 +44,8 @@ pub const NETWORK: Reader<Impairment> = reader! {
         bandwidth = BANDWIDTH.such_as(&["100kB/s"]) => read_bandwidth,
         /// in a mission, one radio channel that all robots share, in place of a bandwidth for each
         /// link; `{}` is 802.11b at 1 Mbit/s
-        channel = WrittenChannel::FORM.such_as(&["{}", "{rate: 690B/s, overhead: 13}"]) => read_channel,
+        channel = Any(&[WrittenChannel::FORM, Word(&["none"])]).or("none")
+            .such_as(&["{}", "{rate: 690B/s, overhead: 13}"]) => read_channel,
         /// per-link overrides; if several entries match a link, the last one wins
         links = List(&LINKS.form, 0) => read_links,
         /// `raw`: a lost message stays lost, and nobody notices a failure; `reliable`:
@@ -78,7 +79,7 @@ const SHARE: Form = Form::Number(0.0, 1.0);
 /// Bytes per second.
 const BANDWIDTH: Form = Form::Quantity(
     r"^\s*\+?([0-9]+\.?[0-9]*|\.[0-9]+)([eE][+-]?[0-9]+)?\s*(B|kB|MB|GB)/s$",
-    "bytes per second with a unit, such as `100kB/s`: B/s, kB/s, MB/s or GB/s",
+    "at least 1 byte per second, with a unit, such as `100kB/s`: B/s, kB/s, MB/s or GB/s",
 );
 
 const LINKS: Reader<LinkImpairment> = reader! {
@@ -282,7 +283,21 @@ fn read_burst(at: &Cursor) -> Option<Burst> {
     })
 }
 
-fn read_channel(at: &Cursor) -> Option<Channel> {
+/// The inner `None` stands for `none`.
+fn read_channel(at: &Cursor) -> Option<Option<Channel>> {
+    // Elsewhere, nothing counts as an empty mapping. Here, that would turn on what was meant to be off.
+    if at.is_null() {
+        return at.fail(
+            "an empty `channel` is ambiguous",
+            "write `none` for no shared channel, or `{}` for the default one",
+        );
+    }
+    if !at.is_mapping() {
+        return match at.node.text() {
+            Some("none") => Some(None),
+            _ => at.mismatch(),
+        };
+    }
     let WrittenChannel {
         rate,
         overhead,
@@ -291,11 +306,11 @@ fn read_channel(at: &Cursor) -> Option<Channel> {
     if slot.is_some_and(|slot| slot > MAX_SLOT) {
         return at.get("slot")?.fail("a slot lasts at most an hour", None);
     }
-    Some(Channel {
+    Some(Some(Channel {
         rate,
         overhead,
         slot: slot.unwrap_or((5 * SECOND).div_ceil(2 * rate)),
-    })
+    }))
 }
 
 /// What fading loses on each directed link.
@@ -330,11 +345,11 @@ pub fn parse_bandwidth(text: &str) -> Option<f64> {
 }
 
 fn read_bandwidth(at: &Cursor) -> Option<u64> {
-    let bytes = parse_bandwidth(at.text()?);
-    bytes
-        .filter(|bytes| (1.0..1e18).contains(bytes))
-        .map(|bytes| bytes as u64)
-        .or_else(|| at.mismatch())
+    match parse_bandwidth(at.text()?) {
+        Some(bytes @ 1.0..1e18) => Some(bytes as u64),
+        Some(1e18..) => at.mismatch_with("less than `1e9GB/s`"),
+        _ => at.mismatch(),
+    }
 }
 
 /// Directed links that differ, by the position of the link.

@@ -140,6 +140,7 @@ impl Paper {
         let study = Study {
             factors: factors.collect(),
             seeds: 1,
+            nonzero: Study::nonzero_in(&variants),
             superseded: Study::superseded_in(&variants),
             ..Study::default()
         };

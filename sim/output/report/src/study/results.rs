@@ -55,6 +55,7 @@ pub fn compose_stored(stored: StoredStudy, name: &str, title: &str, width: f64) 
         study: Study {
             metrics: stored.metrics,
             facets: stored.summary.facets,
+            nonzero: Study::nonzero_in(&stored.summary.variants),
             superseded: Study::superseded_in(&stored.summary.variants),
             ..stored.recipe?.shown
         },

@@ -156,6 +156,7 @@ pub fn effect_size(key: &str, metric: &Metric, one: f64, other: f64) -> f64 {
     let is_overhead = matches!(metric.unit, Unit::Milliseconds | Unit::Seconds)
         || key.contains("messages")
         || key.starts_with("kbit_per_s")
+        || key == "channel_busy"
         || TRAFFIC.contains(&key);
     if distance == 0.0 || (smaller == 0.0 && is_overhead) {
         1.0

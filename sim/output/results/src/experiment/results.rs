@@ -381,11 +381,9 @@ impl Results {
             .iter()
             .filter(|run| study.value(run, "welfare").is_some())
             .any(|run| study.value(run, "optimality").is_none());
-        let mut nonzero = Study::SHOWN_UNLESS_ZERO.to_vec();
-        nonzero.retain(|key| summary.variants.iter().any(|it| it.mean(key) > Some(0.0)));
         let study = &Study {
             lacks_optimality,
-            nonzero,
+            nonzero: Study::nonzero_in(&summary.variants),
             superseded: Study::superseded_in(&summary.variants),
             ..study.clone()
         };

@@ -21,7 +21,15 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value as Json;
 
 /// The metrics that add up traffic. A run that is stopped earlier has less.
-pub const TRAFFIC: [&str; 4] = ["messages", "bytes", "messages_per_edge", "hops"];
+pub const TRAFFIC: [&str; 7] = [
+    "messages",
+    "bytes",
+    "messages_per_edge",
+    "hops",
+    "transmissions",
+    "transmitted_bytes",
+    "frame_collisions",
+];
 
 /// The keys of a summary which say that a search reached its limit.
 const LIMITS: [&str; 2] = ["decision_budget_exhausted", "retention_capped"];

@@ -105,7 +105,19 @@ fn canonical(field: &str) -> String {
 
 impl Study {
     /// The metrics that are main ones only in the studies in which they are not always 0.
-    pub const SHOWN_UNLESS_ZERO: [&str; 2] = ["held_twice", "held_twice_ms"];
+    pub const SHOWN_UNLESS_ZERO: [&str; 4] = [
+        "held_twice",
+        "held_twice_ms",
+        "frame_collisions",
+        "channel_busy",
+    ];
+
+    /// The [`nonzero`](Self::nonzero) metrics of a study with these results.
+    pub fn nonzero_in(variants: &[super::VariantSummary]) -> Vec<&'static str> {
+        let mut keys = Self::SHOWN_UNLESS_ZERO.to_vec();
+        keys.retain(|key| variants.iter().any(|it| it.mean(key) > Some(0.0)));
+        keys
+    }
 
     /// The [`superseded`](Self::superseded) metrics of a study with these results.
     pub fn superseded_in(variants: &[super::VariantSummary]) -> Vec<&'static str> {
@@ -201,6 +213,8 @@ impl Study {
             key if Self::SHOWN_UNLESS_ZERO.contains(&key) => self.nonzero.contains(&key),
             key if is_replaced() || self.superseded.contains(&key) => false,
             "welfare" => !has_share(),
+            // A radio sends a broadcast once, however many robots receive it.
+            "bytes" if self.position("transmitted_bytes").is_some() => false,
             _ => metric.is_main,
         }
     }

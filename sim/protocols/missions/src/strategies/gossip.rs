@@ -325,8 +325,9 @@ impl<P: Policy> Gossip<P> {
             self.speak(memory, robot, radio);
         } else if memory.access == Access::Idle && !memory.is_in_dialogue(robot) {
             let bits = draw(self.seed, Purpose::Jitter, robot.id().0.into(), robot.now());
-            let delay = unit(bits) * max_jitter(robot) as f64;
-            memory.access = Access::Jitter(robot.now().saturating_add(delay as Nanos));
+            let delay = (unit(bits) * max_jitter(robot) as f64) as Nanos;
+            memory.access = Access::Jitter(robot.now().saturating_add(delay));
+            radio.jitter = Some(delay);
         } else {
             memory.access = Access::Asked;
             radio.wake_when_clear(CLEAR_TO_SEND);

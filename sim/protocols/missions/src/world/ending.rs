@@ -1,18 +1,22 @@
 //! The outcome of a mission: its verdict, its log, and what the user should know about its end.
 
 use huddle_model::ContainerId;
-use huddle_model::time::{MILLISECOND, Nanos};
+use huddle_model::time::{MILLISECOND, Nanos, SECOND};
 use huddle_model::wording::{count, counted, milliseconds};
 use huddle_problem::diagnostic::quoted;
 use huddle_problem::outcome::{Outcome, Verdict};
 use huddle_problem::plan::Plan;
 use huddle_runtime::Traffic;
-use huddle_runtime::ending::{Ended, Ending, is_overload};
+use huddle_runtime::ending::{Ended, Ending};
 
 use super::MissionWorld;
 use crate::log::{
     GivenUp, MAX_WAYPOINTS, MissionLog, RadioLog, Standstill, VisitOutcome, Waypoint,
 };
+
+/// A radio is overloaded if a message needs more beacons than this to leave. These are the beacons of
+/// the scenario, which a slow radio does not prolong, and count as at least a second.
+const OVERLOAD_BEACONS: u64 = 3;
 
 impl MissionWorld {
     pub(super) fn outcome(&mut self, mut ended: Ended) -> Outcome {
@@ -34,7 +38,8 @@ impl MissionWorld {
         let is_complete = log.given_up.is_none() && deadlock.is_none();
         let given_up = log.given_up.map(|cause| warning(cause, plan));
         ended.warnings.extend(deadlock.or(given_up));
-        ended.warnings.extend(warn_of_overload(&log.radio, plan));
+        let overload = warn_of_overload(&log.radio, self.briefing.mission.beacon, plan);
+        ended.warnings.extend(overload);
         let verdict = if ended.ending == Ending::Quiescent && is_complete {
             Verdict::Completed
         } else {
@@ -105,17 +110,25 @@ fn warn_of_deadlock(standstills: &[Standstill], plan: &Plan) -> Option<String> {
     ))
 }
 
-fn warn_of_overload(radio: &RadioLog, plan: &Plan) -> Option<String> {
-    if radio.dropped_frames == 0 && !is_overload(radio.longest_wait, plan) {
+fn warn_of_overload(radio: &RadioLog, beacon: Nanos, plan: &Plan) -> Option<String> {
+    let tolerable = beacon.max(SECOND).saturating_mul(OVERLOAD_BEACONS);
+    if radio.dropped_frames == 0 && radio.longest_delay <= tolerable {
         return None;
     }
-    let wait = milliseconds(radio.longest_wait as f64 / MILLISECOND as f64);
-    let mut text = format!("The network is overloaded: a message waited {wait} for the radio");
+    let delay = milliseconds(radio.longest_delay as f64 / MILLISECOND as f64);
+    let mut text =
+        format!("The network is overloaded: a message spent {delay} waiting or on the air");
     if radio.dropped_frames > 0 {
         let frames = counted(radio.dropped_frames, "frame");
         text += &format!(", and full queues dropped {frames}");
     }
-    Some(text + ".")
+    let rate = match plan.network.impairment.channel {
+        Some(_) => "`network.channel.rate`",
+        None => "the `bandwidth`",
+    };
+    Some(format!(
+        "{text}. Raise {rate}, or use a strategy that sends less."
+    ))
 }
 
 fn warn_of_absence(away: &[ContainerId], plan: &Plan) -> Option<String> {

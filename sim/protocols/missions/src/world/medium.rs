@@ -18,6 +18,7 @@
 
 use std::cmp::Reverse;
 use std::collections::{BinaryHeap, VecDeque};
+use std::ops::Range;
 
 use huddle_model::ContainerId;
 use huddle_model::random::{Purpose, draw};
@@ -65,7 +66,9 @@ struct Station {
     queue: VecDeque<Frame>,
     /// The time that all of these will take on the air.
     queued_airtime: Nanos,
-    /// Since when its robot waits to be told that it is clear to send.
+    /// When its robot has last held a message back: in a jitter, or until it was clear to send.
+    held_back: Option<Range<Nanos>>,
+    /// Since when its robot has had the message for which it waits to be clear to send.
     asks_since: Option<Nanos>,
     /// Whether the robot has yet to be told so.
     is_clear_to_send: bool,
@@ -87,6 +90,8 @@ struct Station {
 
 struct OnAir {
     frame: Frame,
+    /// Since when its robot has wanted to send it.
+    ready_since: Nanos,
     began: Nanos,
     ends: Nanos,
     listeners: Vec<Listener>,
@@ -164,12 +169,17 @@ impl Medium {
         self.contend(sender, audience);
     }
 
+    /// Notes that a robot has something to send, and first waits for a jitter.
+    pub fn note_jitter(&mut self, node: ContainerId, jitter: Nanos) {
+        let since = self.take_ready_since(node, self.now);
+        self.stations[node.index()].held_back = Some(since..self.now.saturating_add(jitter));
+    }
+
     /// Lets a node contend as if it had one more frame. When that would begin, the node is told
     /// that it is clear to send.
     pub fn ask_for_channel(&mut self, node: ContainerId, audience: Audience) {
-        self.stations[node.index()]
-            .asks_since
-            .get_or_insert(self.now);
+        let since = self.take_ready_since(node, self.now);
+        self.stations[node.index()].asks_since.get_or_insert(since);
         self.contend(node, audience);
     }
 
@@ -214,11 +224,27 @@ impl Medium {
         for node in (0..self.stations.len()).map(ContainerId::at) {
             self.drop_queue(node);
             let station = &self.stations[node.index()];
+            if let Some(on_air) = &station.on_air {
+                self.log.note_delay(end.saturating_sub(on_air.ready_since));
+            }
             if station.signals > 0 {
                 self.load.add_busy_time(node, station.busy_since..end);
             }
         }
         (self.log, self.load.finish(end))
+    }
+
+    /// Since when a robot has had the message that it offers at some moment.
+    fn take_ready_since(&mut self, node: ContainerId, at: Nanos) -> Nanos {
+        match self.stations[node.index()].held_back.take() {
+            Some(held) if at <= held.end => held.start.min(at),
+            Some(held) => {
+                // That message was given up.
+                self.log.note_delay(held.end - held.start);
+                at
+            }
+            None => at,
+        }
     }
 
     fn airtime(&self, frame: &Frame) -> Nanos {
@@ -273,8 +299,8 @@ impl Medium {
             self.begin_frame(frame, audience(node));
         } else if let Some(since) = station.asks_since.take() {
             station.is_clear_to_send = true;
+            station.held_back = Some(since..self.now);
             self.changed.push(node);
-            self.log.note_wait(self.now - since);
         }
     }
 
@@ -282,8 +308,8 @@ impl Medium {
         let transmission = frame.transmission;
         let sender = transmission.sender;
         self.log.count(transmission);
+        let ready_since = self.take_ready_since(sender, transmission.queued_at);
         if self.now > transmission.queued_at {
-            self.log.note_wait(self.now - transmission.queued_at);
             self.log
                 .queued_at
                 .insert(transmission.number, transmission.queued_at);
@@ -307,6 +333,7 @@ impl Medium {
         station.queued_airtime = station.queued_airtime.saturating_sub(airtime);
         station.on_air = Some(OnAir {
             frame,
+            ready_since,
             began: self.now,
             ends,
             listeners,
@@ -342,10 +369,12 @@ impl Medium {
         };
         let OnAir {
             frame,
+            ready_since,
             began,
             ends,
             listeners,
         } = on_air;
+        self.log.note_delay(self.now.saturating_sub(ready_since));
         let mut receptions = Vec::new();
         for Listener { node, hears } in listeners {
             let receives = &mut self.stations[node.index()].receives;
@@ -395,14 +424,16 @@ impl Medium {
 
     /// Gives up all that a node waits to send.
     fn drop_queue(&mut self, node: ContainerId) {
+        let since = self.take_ready_since(node, self.now);
+        self.log.note_delay(self.now - since);
         let station = &mut self.stations[node.index()];
         for frame in station.queue.drain(..) {
             self.log.unsent_bytes += u64::from(frame.transmission.bytes);
             self.log
-                .note_wait(self.now.saturating_sub(frame.transmission.queued_at));
+                .note_delay(self.now.saturating_sub(frame.transmission.queued_at));
         }
         if let Some(since) = station.asks_since.take() {
-            self.log.note_wait(self.now.saturating_sub(since));
+            self.log.note_delay(self.now.saturating_sub(since));
         }
         station.queued_airtime = 0;
         station.is_clear_to_send = false;

@@ -65,7 +65,7 @@ impl LinkQueues {
                 has_left = true;
             }
             self.log
-                .note_wait(departure.begins.min(until) - transmission.queued_at);
+                .note_delay(departure.ends.min(until) - transmission.queued_at);
         }
         if has_left {
             self.log.count(transmission);

@@ -35,6 +35,7 @@ pub fn broadcast(at: Nanos, from: u32, bytes: u32) -> Line {
     }
 }
 
+#[derive(Clone)]
 struct Script(Vec<Line>);
 
 impl MissionStrategy for Script {
@@ -93,6 +94,17 @@ pub fn play(
     seed: u64,
     observer: Option<&mut dyn Observer>,
 ) -> Outcome {
+    try_play(places, Script(lines.to_vec()), more, seed, observer).unwrap()
+}
+
+/// The same for any strategy. Returns the error of a run that fails.
+pub fn try_play(
+    places: &[[f64; 2]],
+    strategy: impl MissionStrategy + Clone + Send + Sync + 'static,
+    more: &str,
+    seed: u64,
+    observer: Option<&mut dyn Observer>,
+) -> Result<Outcome, String> {
     let spec = StrategySpec {
         name: "script".to_owned(),
         summary: "robots send at given times".to_owned(),
@@ -103,8 +115,7 @@ pub fn play(
         takes: WorkKinds::World,
     };
     let mut registry = Registry::default();
-    let lines = lines.to_vec();
-    missions::register(&mut registry, spec, move |_| Script(lines.clone()));
+    missions::register(&mut registry, spec, move |_| strategy.clone());
     let robot = |(number, [x, y]): (usize, &[f64; 2])| {
         format!("r{number}: {{type: r, speed: 1, x: {x}, y: {y}}}")
     };
@@ -123,7 +134,7 @@ pub fn play(
     let plan = plan.unwrap_or_else(|error| panic!("{error}"));
     registry
         .run(&plan, seed, observer, &Control::default())
-        .unwrap()
+        .map_err(|error| error.to_string())
 }
 
 pub fn events(places: &[[f64; 2]], lines: &[Line], more: &str, seed: u64) -> (Outcome, Vec<Event>) {

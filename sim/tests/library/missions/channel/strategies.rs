@@ -69,7 +69,7 @@ fn a_bulletin_never_waits_in_the_queue_of_a_slow_channel() {
         let (outcome, _) = run(&load(&crowd(0, 8, 16, strategy, "channel: {rate: 300B/s}")));
         let radio = &log(&outcome).radio;
         assert!(
-            radio.longest_wait > 0 && radio.queued_at.is_empty(),
+            radio.longest_delay > 3 * huddle_sim::plan::SECOND && radio.queued_at.is_empty(),
             "{strategy}"
         );
     }

@@ -3,12 +3,13 @@
 use std::collections::BTreeMap;
 
 use huddle_sim::event::EventKind;
+use huddle_sim::missions::{MissionEvent, MissionStrategy, Onboard, Radio};
 use huddle_sim::outcome::{Outcome, Verdict};
 use huddle_sim::plan::{MILLISECOND, SECOND};
 use itertools::Itertools;
 
-use super::scripted::{broadcast, play};
-use crate::missions::radio::crowd;
+use super::scripted::{broadcast, play, try_play};
+use crate::missions::radio::{TALKERS, crowd};
 use crate::missions::{load, log, run, summary};
 
 const ROOM: [[f64; 2]; 3] = [[0.0, 0.0], [10.0, 0.0], [20.0, 0.0]];
@@ -126,4 +127,82 @@ fn a_radio_is_overloaded_if_it_is_offered_more_than_it_carries() {
         };
         assert!(every(300 * MILLISECOND) && !every(SECOND), "{network}");
     }
+}
+
+#[test]
+fn a_radio_is_overloaded_however_slow_it_is() {
+    for strategy in TALKERS {
+        for (network, is_slow) in [
+            ("channel: {}", false),
+            ("channel: {rate: 10B/s}", true),
+            ("channel: {rate: 1B/s}", true),
+            // No jitter ends before the mission does.
+            ("channel: {rate: 1B/s, overhead: 1000000}", true),
+            ("bandwidth: 100kB/s", false),
+            ("bandwidth: 5B/s", true),
+        ] {
+            let (outcome, _) = run(&load(&crowd(0, 3, 6, strategy, network)));
+            assert_eq!(is_overloaded(&outcome), is_slow, "{strategy}, {network}");
+            assert_eq!(outcome.warnings.concat().contains(". Raise "), is_slow);
+        }
+    }
+}
+
+#[test]
+fn a_message_that_breaks_off_counts_on_a_channel_and_not_on_a_link() {
+    let lines = [broadcast(0, 0, 6_000)];
+    for end in ["run: {until: {time: 1s}}", "events: [{at: 1s, crash: r0}]"] {
+        for (network, expected) in [
+            ("channel: {rate: 1kB/s}", (6_000, 0)),
+            ("bandwidth: 1kB/s", (0, 6_000)),
+        ] {
+            let more = format!("network: {{{network}}}\n{end}");
+            let outcome = play(&ROOM, &lines, &more, 0, None);
+            let radio = &log(&outcome).radio;
+            assert_eq!(
+                (radio.transmitted_bytes, radio.unsent_bytes),
+                expected,
+                "{more}"
+            );
+        }
+    }
+}
+
+/// Asks for the radio again whenever it is clear.
+#[derive(Clone)]
+struct Restless {
+    sends: bool,
+}
+
+impl MissionStrategy for Restless {
+    type Memory = ();
+    type Message = ();
+
+    fn memory(&self, _: &Onboard) {}
+
+    fn step(&self, (): &mut (), _: &mut Onboard, event: MissionEvent<()>, radio: &mut Radio<()>) {
+        if matches!(event, MissionEvent::Start | MissionEvent::Timer(_)) {
+            if self.sends {
+                radio.broadcast(());
+            }
+            radio.wake_when_clear(0);
+        }
+    }
+
+    fn wire_bytes(&self, (): &()) -> u32 {
+        100
+    }
+}
+
+#[test]
+fn a_robot_that_lets_no_time_pass_ends_the_run_with_an_error() {
+    let try_on = |network: &str, sends| {
+        let more = format!("network: {{{network}}}\nrun: {{until: {{time: 1s}}}}");
+        try_play(&ROOM[..2], Restless { sends }, &more, 0, None)
+    };
+    for (network, sends) in [("channel: {}", false), ("", false), ("", true)] {
+        let error = try_on(network, sends).unwrap_err();
+        assert!(error.contains("without any time passing"), "{error}");
+    }
+    assert!(try_on("channel: {}", true).is_ok());
 }
