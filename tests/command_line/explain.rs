@@ -590,3 +590,24 @@ fn an_attribute_that_the_bid_needs_and_no_node_has_is_named_as_the_reason() {
         assert!(words.join(" ").contains(reason), "{output}");
     }
 }
+
+#[test]
+fn an_abandoned_job_is_explained_with_its_patience_and_the_nodes_that_were_late() {
+    let scenario = "version: 1
+name: late
+container: {nodes: {E: {cpu: 0}, A: {cpu: 1}, B: {cpu: 1}}, edges: [[E, A], [A, B]]}
+network: {latency: 10ms}
+resources: {cpu: {}}
+workload: {jobs: {job: {demand: {cpu: 1}, entry: E}}, until: {jobs: 1}, when_full: wait, patience: 3s}
+bidding: {strategy: {contract_net: {deadline: 5ms}}}
+";
+    let place = Place::with(&[("late.yaml", scenario)]);
+    place.run("run --no-charts late.yaml");
+    let output = place.run("explain output/late 0").output;
+    for expected in [
+        "abandoned when its patience of 3 s ended",
+        "late or lost: A\n  Nodes that the announcement did not reach are not listed.",
+    ] {
+        assert!(output.contains(expected), "{output}");
+    }
+}

@@ -2,6 +2,7 @@
 //! worked out by hand.
 
 mod faults;
+mod missing_answers;
 
 use huddle_sim::Registry;
 use huddle_sim::plan::MILLISECOND;

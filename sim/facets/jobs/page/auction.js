@@ -225,8 +225,9 @@ function deadlineText({ deadline_ms: deadline, bids_received: bids, late }) {
     late.length > MAX_LATE
       ? ` and ${formatNumber(late.length - MAX_LATE)} more`
       : "";
-  const missed = late.length > 0 ? ` (late or lost: ${named}${more})` : "";
-  return `${counted(bids, "bid")} met the deadline of ${formatDuration(deadline * 1e3)}${missed}`;
+  const missed = late.length > 0 ? `late or lost: ${named}${more}; ` : "";
+  const unreached = "nodes that the announcement did not reach are not listed";
+  return `${counted(bids, "bid")} met the deadline of ${formatDuration(deadline * 1e3)} (${missed}${unreached})`;
 }
 
 /** What has happened so far, in a sentence. */

@@ -8,7 +8,7 @@ use huddle_problem::model::order::OrderSlice;
 use huddle_problem::model::{ContainerId, WHOLE};
 use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::{Nanos, Plan, SECOND};
-use huddle_problem::workload::outcome::JobRecord;
+use huddle_problem::workload::outcome::{JobRecord, JobState};
 use huddle_problem::workload::refusal::Refusal;
 use huddle_problem::workload::{Rule, Scorer, WhenFull};
 use huddle_record::jobs::DeadlineRecord;
@@ -156,7 +156,21 @@ impl Screen<'_> {
         if let Some(deadline) = &self.deadline {
             answer["deadline"] = json!(deadline);
         }
+        if let Some(patience) = self.spent_patience_ms() {
+            answer["patience_ms"] = json!(patience);
+        }
         json_line(&answer)
+    }
+
+    /// The patience of the job, if it was abandoned.
+    fn spent_patience_ms(&self) -> Option<f64> {
+        let record = &self.moment.record;
+        let is_abandoned = record.state == JobState::Abandoned;
+        record
+            .job
+            .patience
+            .filter(|_| is_abandoned)
+            .map(crate::milliseconds)
     }
 
     /// What became of the job, and of the bids if they had a deadline.
@@ -166,12 +180,18 @@ impl Screen<'_> {
         };
         let late = deadline.late.iter().map(|node| printable(node));
         let late = at_most(MAX_LATE, late, |_| "...".to_owned()).join(", ");
+        let is_deal_older = self.terms.is_some() && deadline.bids_received == 0;
         format!(
-            "{}\n  {} met the deadline of {}{}",
+            "{}\n  {} met the deadline of {}{}\n  Nodes that the announcement did not reach are not \
+             listed.{}",
             self.fate(),
             counted(deadline.bids_received.into(), "bid"),
             milliseconds(deadline.deadline_ms),
-            only_if(!late.is_empty(), format!("; late or lost: {late}"))
+            only_if(!late.is_empty(), format!("; late or lost: {late}")),
+            only_if(
+                is_deal_older,
+                "\n  That was its last auction; the bids below are from an earlier one.".to_owned()
+            )
         )
     }
 
@@ -213,6 +233,9 @@ impl Screen<'_> {
                 seconds(execution.ended)
             )
         });
+        let patience = self.spent_patience_ms().map_or(String::new(), |it| {
+            format!(" when its patience of {} ended", milliseconds(it))
+        });
         let id = self
             .moment
             .run
@@ -221,7 +244,7 @@ impl Screen<'_> {
             .get(*job)
             .map_or(String::new(), |id| format!("id {id}, "));
         printable(&format!(
-            "{} {job} ({id}{name}) arrived after {at} s{left}{waited}: {state}{on}",
+            "{} {job} ({id}{name}) arrived after {at} s{left}{waited}: {state}{on}{patience}",
             noun(&self.moment.run.plan)
         ))
     }

@@ -27,6 +27,10 @@ const LEASES_AFTER: u64 = 8;
 /// The holder of a job may be gone together with all of its neighbours. It takes longer until somebody
 /// asks for the job.
 const LEASES_AFTER_LOSS: u64 = 42;
+
+/// A run waits no longer for bids that are nearly always lost.
+const MOST_LEASES_FOR_BIDS: u64 = 180;
+
 /// In a check, a neighbour answers within so much of a lease.
 const CHECKED_ROUND_TRIPS: u64 = 32;
 
@@ -237,7 +241,21 @@ fn time_to_meet_deadline(plan: &Plan) -> Option<Nanos> {
     }
     // In each attempt, the auction and all repetitions of the award may last a whole deadline.
     let attempts = u64::from(ContractNet::attempts(parameters));
-    Some(for_retries.saturating_add(deadline.saturating_mul(attempts * (attempts + 1))))
+    let for_awards = deadline.saturating_mul(attempts * (attempts + 1));
+    let for_bids = time_to_hear_farthest_bid(plan, deadline);
+    Some(for_retries.max(for_bids).saturating_add(for_awards))
+}
+
+/// How long a job must be announced again and again under the raw transport until a bid has almost
+/// surely come along the longest route. Each message on the way there and back may be lost.
+fn time_to_hear_farthest_bid(plan: &Plan, deadline: Nanos) -> Nanos {
+    let delivery = 1.0 - plan.network.impairment.worst_loss();
+    let messages = 0..2 * u16::from(widest_reach(plan));
+    let chance: f64 = messages.map(|_| delivery).product();
+    // A chance that rounds to nothing would look like certainty.
+    let auctions = rounds(1.0 - chance.max(f64::EPSILON), MISSED_BID_CHANCE);
+    let time = auctions.saturating_mul(deadline.saturating_add(retry_pause(plan)));
+    time.min(lease(plan).saturating_mul(MOST_LEASES_FOR_BIDS))
 }
 
 /// Whether it is a market in which the price of one job says nothing about that of another.

@@ -676,7 +676,7 @@ impl Protocol for ContractNet {
             | Message::Copy { packet, .. }
             | Message::Search { packet, .. } => Some(match packet.content {
                 Content::CallForBids(..) => AuctionStep::Announce,
-                Content::Bids(_) => AuctionStep::Bid,
+                Content::Bids { .. } => AuctionStep::Bid,
                 Content::NoAnswer => AuctionStep::Decline,
                 _ => AuctionStep::Award,
             }),

@@ -91,8 +91,8 @@ struct Auction {
     closes: Nanos,
     /// Whether this node has opened it.
     is_own: bool,
-    /// With a deadline, whether it has neither an answer nor a bid of its own, but waits for some.
-    is_unanswered: bool,
+    /// Whether this node has closed it at its deadline, while answers were missing or partial.
+    lacks_answers: bool,
     /// Whether it is decided.
     is_over: bool,
     /// The route to the holder of the job, if this node has opened the auction for it.
@@ -163,10 +163,12 @@ impl Auction {
 
     /// What it has come to, for the holder for which this node has opened it.
     fn result(&self) -> Content {
-        if self.is_unanswered {
-            Content::NoAnswer
-        } else {
-            Content::Bids(self.bidders.0.with(&self.bids))
+        if self.lacks_answers && self.bids.is_empty() {
+            return Content::NoAnswer;
+        }
+        Content::Bids {
+            bids: self.bidders.0.with(&self.bids),
+            lacks_answers: self.lacks_answers,
         }
     }
 }
@@ -236,7 +238,7 @@ impl Step<'_> {
             patience: 0,
             is_put_off: false,
             bids,
-            is_unanswered: has_deadline && bidders.is_empty(),
+            lacks_answers: false,
             bidders: ForMetrics(bidders),
             closes,
             is_own: false,
@@ -477,7 +479,6 @@ impl Step<'_> {
         {
             return;
         }
-        auction.is_unanswered = false;
         if is_partial || is_outdated {
             link.is_waiting = true;
         } else {
@@ -514,8 +515,6 @@ impl Step<'_> {
             auction.answered = Some(parent);
             self.effects.send(parent.into(), auction.answer(id, false));
         } else if auction.is_own && !auction.is_over {
-            // Nobody is left to wait for, so a lack of bids is one of capacity.
-            auction.is_unanswered = false;
             self.close(position);
         }
     }
@@ -523,18 +522,20 @@ impl Step<'_> {
     /// Ends an auction that this node has opened, with the bids that it has.
     fn close(&mut self, position: usize) {
         let (id, auction) = self.node.auctions.all.at(position);
+        let lacks_answers = auction.waiting > 0;
+        auction.lacks_answers = lacks_answers;
         auction.is_over = true;
         auction.waiting = 0;
         if let Some(client) = auction.client.take() {
             let result = auction.result();
             self.post(id.by, Some(*client), id.job, id.number, result);
-        } else if auction.is_unanswered {
+        } else if lacks_answers && auction.bids.is_empty() {
             self.unanswered(id.job, id.number);
         } else {
             let bids = std::mem::take(&mut auction.bids).into_vec();
             let bidders = std::mem::take(&mut auction.bidders.0);
             let job = Arc::clone(&auction.job);
-            self.award(&job, id.number, bids, &bidders);
+            self.award(&job, id.number, bids, &bidders, lacks_answers);
         }
     }
 }

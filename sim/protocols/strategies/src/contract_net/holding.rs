@@ -18,6 +18,7 @@
 //! another node runs it.
 
 mod choosing;
+mod missing_answers;
 mod origin;
 mod patience;
 mod placing;
@@ -56,6 +57,8 @@ pub struct Holding {
     failures: u8,
     /// How many of them had the widest reach, and found it too expensive.
     priced_out: u8,
+    /// Whether answers were missing in the last of them, or in the reservations that followed.
+    lacks_answers: bool,
     /// The node from which it is announced and the route there, unless that is this node.
     origin: Option<(ContainerId, Route)>,
     /// The coordinator that should have claimed it by the time that it is due.
@@ -116,6 +119,7 @@ impl Holding {
             announced: 0,
             failures: 0,
             priced_out: 0,
+            lacks_answers: false,
             origin: None,
             left_to: None,
             attempts: 0,

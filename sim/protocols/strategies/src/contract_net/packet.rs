@@ -158,8 +158,13 @@ pub enum Content {
     /// auction.
     CallForBids(Arc<Job>, u8),
     /// The bids of that auction, with routes from the sender.
-    Bids(Vec<Bid>),
-    /// No answer has met the deadline of that auction.
+    Bids {
+        /// Those worth knowing.
+        bids: Vec<Bid>,
+        /// Whether some answers have missed the deadline.
+        lacks_answers: bool,
+    },
+    /// That auction has closed without a bid, and answers were missing.
     NoAnswer,
 }
 
@@ -215,7 +220,7 @@ impl Content {
             Self::Refused(_) | Self::Move | Self::TakeBack { .. } => MessageKind::Refused,
             Self::Origin { .. } => MessageKind::Claims,
             Self::CallForBids(..) => MessageKind::Announce,
-            Self::Bids(_) | Self::NoAnswer => MessageKind::Answer,
+            Self::Bids { .. } | Self::NoAnswer => MessageKind::Answer,
             Self::Release => MessageKind::Release,
             Self::Released { .. } => MessageKind::Released,
             Self::RequestLease(_)
@@ -273,9 +278,9 @@ impl Content {
             Self::TakeBack { .. } => "it needs a place".to_owned(),
             Self::Origin { .. } => "it waited here".to_owned(),
             Self::CallForBids(_, hops) => format!("announce it up to {hops} hops"),
-            Self::NoAnswer => "nobody has answered in time".to_owned(),
-            Self::Bids(bids) if bids.is_empty() => "bids from nobody".to_owned(),
-            Self::Bids(bids) => {
+            Self::NoAnswer => "nobody has bid in time".to_owned(),
+            Self::Bids { bids, .. } if bids.is_empty() => "bids from nobody".to_owned(),
+            Self::Bids { bids, .. } => {
                 let mut bidders = bids.iter().map(|bid| name(bid.node));
                 format!("bids from {}", bidders.join(", "))
             }
@@ -314,7 +319,7 @@ impl Content {
             }
             Self::ReleaseLease(_) | Self::Time(_) => 9,
             Self::CallForBids(job, _) => 2 + job.wire_bytes(),
-            Self::Bids(bids) => 1 + bids.iter().map(Bid::wire_bytes).sum::<usize>(),
+            Self::Bids { bids, .. } => 1 + bids.iter().map(Bid::wire_bytes).sum::<usize>(),
             Self::Origin { .. }
             | Self::NoAnswer
             | Self::AskTime
@@ -563,7 +568,10 @@ impl Step<'_> {
                 };
                 self.open_for(back, id, announced, reach);
             }
-            Content::Bids(bids) => self.on_bids(&back, job, version, bids),
+            Content::Bids {
+                bids,
+                lacks_answers,
+            } => self.on_bids(&back, job, version, bids, lacks_answers),
             Content::NoAnswer => self.unanswered(job, version),
         }
     }

@@ -68,7 +68,14 @@ impl Step<'_> {
     }
 
     /// The origin of a job sends the bids of an auction. Their routes begin there.
-    pub fn on_bids(&mut self, to_origin: &Route, id: JobId, number: u32, mut bids: Vec<Bid>) {
+    pub fn on_bids(
+        &mut self,
+        to_origin: &Route,
+        id: JobId,
+        number: u32,
+        mut bids: Vec<Bid>,
+        lacks_answers: bool,
+    ) {
         let holding = self.node.held.get(&id);
         let Some(holding) = holding.filter(|it| it.state == State::CollectingBids(number)) else {
             return;
@@ -79,6 +86,6 @@ impl Step<'_> {
         let job = Arc::clone(holding.job());
         let mut bidders = Bidders::default();
         bidders.add(&mut bids);
-        self.award(&job, number, bids, &bidders);
+        self.award(&job, number, bids, &bidders, lacks_answers);
     }
 }

@@ -3,6 +3,8 @@
 //! The job carries that time until it starts. So a holder that has not heard of a start drops the
 //! job, even if it may have started elsewhere: to start it now could be a first start that is late.
 
+use huddle_model::time::Nanos;
+
 use crate::contract_net::claim_log::Phase;
 use crate::contract_net::packet::Content;
 use crate::contract_net::{Alarm, Job, JobEvent, JobId, Step};
@@ -13,6 +15,26 @@ impl Step<'_> {
         if let Some(last) = job.start_by {
             self.set(last.saturating_add(1), Alarm::Job(job.id));
         }
+    }
+
+    /// A job has found no place within `reach`. It is announced again when it is `due`, unless that is
+    /// too late to start it: then it gets a last try before, among all nodes.
+    pub(super) fn retry_in_time(&mut self, job: &Job, mut due: Nanos, reach: u8) {
+        if let Some(last) = job.start_by
+            && let Some(holding) = self.node.held.get_mut(&job.id)
+        {
+            // The auction, the award and the reservations may each take as long as this auction
+            // would have taken with the widest reach.
+            let widest = self.net.widest_reach_of(job);
+            let took = self.now - holding.announced_at;
+            let needed = took.saturating_mul(3 * u64::from(widest)) / u64::from(reach);
+            let last_try = last.saturating_sub(needed.max(self.net.pause / 16));
+            if last_try < due && (self.now < last_try || reach < widest) {
+                holding.failures = u8::MAX;
+                due = last_try.max(self.now);
+            }
+        }
+        self.wake(job.id, due);
     }
 
     /// Drops a job whose patience has ended. Returns whether it has.

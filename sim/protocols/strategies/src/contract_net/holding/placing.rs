@@ -129,11 +129,18 @@ impl Step<'_> {
     }
 
     /// Reports the end of an auction if a job waits for it here. Returns whether it does.
-    fn note_closed(&mut self, job: JobId, number: u32, bidders: &Bidders) -> bool {
-        let is_its = |holding: &Holding| holding.state == State::CollectingBids(number);
-        if !self.node.held.get(&job).is_some_and(is_its) {
+    pub(super) fn note_closed(
+        &mut self,
+        job: JobId,
+        number: u32,
+        bidders: &Bidders,
+        lacks_answers: bool,
+    ) -> bool {
+        let is_its = |holding: &&mut Holding| holding.state == State::CollectingBids(number);
+        let Some(holding) = self.node.held.get_mut(&job).filter(is_its) else {
             return false;
-        }
+        };
+        holding.lacks_answers = lacks_answers;
         let by = self.node.id;
         let closed = JobEvent::Closed {
             auction: AuctionId { job, by, number }.key(),
@@ -143,28 +150,6 @@ impl Step<'_> {
         true
     }
 
-    /// No answer has met the deadline of an auction.
-    pub fn unanswered(&mut self, id: JobId, number: u32) {
-        if !self.note_closed(id, number, &Bidders::default()) {
-            return;
-        }
-        if self.node.held[&id].announced < self.net.attempts {
-            self.look_for_place(id);
-        } else {
-            self.got_no_answer(id);
-        }
-    }
-
-    /// The last attempt for a job has had no answer.
-    fn got_no_answer(&mut self, id: JobId) {
-        let holding = &self.node.held[&id];
-        let job = Arc::clone(holding.job());
-        if holding.may_be_refused(self.net) {
-            self.effects.report(id, JobEvent::Unanswered);
-        }
-        self.found_no_place(&job, NoDeal::NoPlacement);
-    }
-
     /// All nodes in reach have answered, or the deadline has come.
     pub(in crate::contract_net) fn award(
         &mut self,
@@ -172,8 +157,9 @@ impl Step<'_> {
         number: u32,
         bids: Vec<Bid>,
         bidders: &Bidders,
+        lacks_answers: bool,
     ) {
-        if !self.note_closed(job.id, number, bidders) {
+        if !self.note_closed(job.id, number, bidders, lacks_answers) {
             return self.move_misplaced(job, &bids);
         }
         let choice = self.choose(job, &bids);
@@ -186,6 +172,7 @@ impl Step<'_> {
                 self.wake_next_probe(job);
                 self.offer(job, workers);
             }
+            Err(NoDeal::NoPlacement) if lacks_answers => self.got_too_few_answers(job.id),
             Err(why) => self.found_no_place(job, why),
         }
     }
@@ -551,6 +538,9 @@ impl Step<'_> {
             Err(why) => why,
         };
         if holding.announced >= net.attempts {
+            if holding.lacks_answers && why == NoDeal::NoPlacement {
+                return self.got_no_answer(id);
+            }
             if holding.is_new && net.refuses_when_full(job) && why == NoDeal::NoPlacement {
                 self.effects.report(id, JobEvent::Outbid);
             }
@@ -568,7 +558,7 @@ impl Step<'_> {
     /// No node in reach has free capacity, or all ask too much. A job that has run before waits, and
     /// so does a new one if the settings say so. A job that waits is announced again and again, and
     /// further.
-    fn found_no_place(&mut self, job: &Job, why: NoDeal) {
+    pub(super) fn found_no_place(&mut self, job: &Job, why: NoDeal) {
         self.publish_placed(job);
         let net = self.net;
         let now = self.now;
@@ -576,7 +566,9 @@ impl Step<'_> {
             return;
         };
         let is_too_expensive = matches!(why, NoDeal::TooExpensive(_));
-        if net.scoring.is_market() {
+        let lacks_answers = holding.lacks_answers;
+        // Silence does not refute what an earlier auction has found out about the price.
+        if net.scoring.is_market() && (is_too_expensive || !lacks_answers) {
             self.effects.report(job.id, JobEvent::NoDeal(why));
         }
         if holding.may_be_refused(net) {
@@ -600,27 +592,31 @@ impl Step<'_> {
         let reach = holding.reach(net);
         let for_ring = longest.saturating_mul(reach.into()) / u64::from(widest);
         let mut pause = for_ring.min(net.pause << holding.announced.min(DOUBLINGS));
+        let announced = holding.announced;
         holding.failures = holding.failures.saturating_add(1);
         if reach == widest {
             // If an origin is gone, each job that relies on it holds up its group.
             holding.origin = None;
         }
+        if lacks_answers {
+            pause = pause.min(self.pause_after_missing_answers());
+        }
         // The first pauses have jitter. Otherwise jobs that arrived together would all try at the
         // same times, with capacity unused in between.
-        if holding.announced <= net.attempts.saturating_add(DOUBLINGS) {
+        if announced <= net.attempts.saturating_add(DOUBLINGS) {
             pause -= below(
                 pause / 2 + 1,
                 draw(
                     net.seed,
                     Purpose::Pause,
                     job.id.into(),
-                    !u64::from(holding.announced),
+                    !u64::from(announced),
                 ),
             );
         }
         if is_too_expensive && reach == widest {
             pause = self.price_out(job, pause);
         }
-        self.wake(job.id, now.saturating_add(pause));
+        self.retry_in_time(job, now.saturating_add(pause), reach);
     }
 }

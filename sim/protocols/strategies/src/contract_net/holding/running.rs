@@ -116,6 +116,9 @@ impl Step<'_> {
         let version = holding.reserved;
         let is_running = holding.runs();
         let patience = if is_running { net.lease } else { net.lease / 4 };
+        // Under the raw transport, a new auction would have to get through the same losses first.
+        let may_wait = !is_running && !net.refuses_when_full(holding.job());
+        let persistence = if may_wait { net.lease * 3 } else { 0 };
         // Tasks must not keep their reservations without a quorum lease.
         let deadline = self
             .quorum_lease_end(job)
@@ -130,10 +133,10 @@ impl Step<'_> {
         for worker in &holding.workers {
             let Some(since) = worker.since else { continue };
             let waited = now - since;
-            if net.is_reliable() && waited >= patience
-                || net.has_had_attempts(since, now)
-                || now >= deadline
-            {
+            if net.has_had_attempts(since, now) && waited >= persistence {
+                return self.missed_confirmation(job, version, worker.node);
+            }
+            if net.is_reliable() && waited >= patience || now >= deadline {
                 return self.refused(job, version, worker.node);
             }
             let route = worker
