@@ -927,7 +927,7 @@ fn dates_without_a_time_and_whole_days_are_read_as_pandas_writes_them() {
     );
     for (table, mistake) in [
         ("start,took\n1-2-3,1\n", "begins with its year"),
-        ("start,took\n2023-02-29,1\n", "'day' for `2023-02`"),
+        ("start,took\n2023-02-29,1\n", "no such day"),
         ("start,took\n0,some days\n", "expected a number"),
     ] {
         assert!(

@@ -134,6 +134,24 @@ fn a_time_of_jobs_has_the_unit_of_its_column_unless_a_formula_reads_that() {
     );
 }
 
+#[test]
+fn a_heading_that_is_no_formula_gets_a_hint_that_can_be_pasted() {
+    for (heading, formula) in [
+        ("Run Time", r#""{Run Time}""#),
+        ("Runtime (min)", r#""{Runtime (min)}""#),
+        ("run-time", r#""{run-time}""#),
+        ("minutes_run", r#""minutes_run * 60""#),
+    ] {
+        let tables = [&*hosts(1), &format!("t,{heading}\n0,2\n")];
+        let scenario = |lifetime: &str| {
+            let jobs = JOBS.replace("lifetime: d", &format!("lifetime: {lifetime}"));
+            format!("container: {{file: a.csv}}\n{jobs}")
+        };
+        assert_refused(&tables, &scenario(heading), &[formula]);
+        plan(&tables, &scenario(formula));
+    }
+}
+
 fn number(value: Option<&Value>) -> f64 {
     value.and_then(Value::number).unwrap_or(f64::NAN)
 }

@@ -14,6 +14,9 @@ use super::{assert_refused, load, plan, shuffled};
 /// The value of each pair of a bidder and a lot.
 type Bids = BTreeMap<(String, String), String>;
 
+/// A further column: its heading, and its cell in each row.
+type Extra = (&'static str, fn(usize) -> String);
+
 fn scenario(bidders: &[impl AsRef<str>], keys: &str) -> String {
     let nodes = bidders
         .iter()
@@ -114,7 +117,7 @@ fn a_list_of_bids_is_read_rightly_or_refused_under_any_headings() {
             .into_iter()
             .zip(cells)
             .collect_vec();
-        let extras: [(&str, fn(usize) -> String); 4] = [
+        let extras: [Extra; 4] = [
             ("bid_id", |row| (row + 1).to_string()),
             ("bid_time", |row| format!("2027-03-01T10:{row:02}:00Z")),
             ("channel", |row| ["web", "phone"][row % 2].to_owned()),
@@ -232,6 +235,97 @@ fn a_key_chooses_among_repeated_bids() {
     for (word, expected) in [("highest", "15 12"), ("lowest", "10 12"), ("last", "11")] {
         let plan = plan(&[table], &scenario(&both, &format!("repeats: {word}")));
         assert_eq!(bids_of(&plan).values().join(" "), expected);
-        assert!(plan.tables[0].ends_with(&format!("3 repeated bids, and the {word} counts")));
+        let which = word.replace("last", "last row");
+        assert!(plan.tables[0].ends_with(&format!("3 repeated bids, and the {which} counts")));
+    }
+}
+
+#[test]
+fn a_bid_of_an_unlisted_bidder_never_swaps_the_roles() {
+    let mut random = ChaCha8Rng::seed_from_u64(165);
+    for _ in 0..scaled(300) {
+        let bidder = *["user_id", "haulier_id", "Bieter"]
+            .choose(&mut random)
+            .unwrap();
+        let lot = *["auction_id", "load_id", "listing"]
+            .choose(&mut random)
+            .unwrap();
+        let count = random.random_range(2..6);
+        let mut pairs = iproduct!(1..=count, 1..=count).collect_vec();
+        pairs.push((count + 7, 1));
+        pairs.shuffle(&mut random);
+        let columns = vec![
+            (
+                bidder.to_owned(),
+                pairs.iter().map(|it| it.0.to_string()).collect(),
+            ),
+            (
+                lot.to_owned(),
+                pairs.iter().map(|it| it.1.to_string()).collect(),
+            ),
+            ("amount".to_owned(), vec!["30".to_owned(); pairs.len()]),
+        ];
+        let table = shuffled(columns, &mut random);
+        let names = (1..=count).map(|it| it.to_string()).collect_vec();
+        let listed = format!("{bidder},type\n{},b\n", names.join(",b\n"));
+        let from_table = &format!(
+            "container: {{file: b.csv, keys: {{id: {bidder}}}}}\n\
+             mapping: {{lot: b}}\nrequest: {{scores: a.csv}}"
+        );
+        assert_refused(
+            &[&table, &listed],
+            from_table,
+            &[&format!("`{}`", count + 7)],
+        );
+        assert_refused(&[&table], &scenario(&names, ""), &[]);
+    }
+}
+
+#[test]
+fn the_likelier_reading_is_offered_first() {
+    let users = "user_id,type\n1,b\n2,b\n";
+    assert_refused(
+        &["owner_id,user_id,amount\n1,10,5\n2,10,6\n", users],
+        "container: {file: b.csv}\nmapping: {lot: b}\nrequest: {scores: a.csv}",
+        &[
+            "value: `layout: {bids: [user_id, owner_id,",
+            "[owner_id, user_id,",
+        ],
+    );
+    for (bidders, table, first) in [
+        (
+            ["1", "2"],
+            "tender_id,company_id,amount\n1,11,9\n1,12,8\n2,11,7\n",
+            "company_id, tender_id, amount",
+        ),
+        (
+            ["A", "B"],
+            "Vendor,Status,Ref,Price\nA,won,101,3\nB,lost,101,4\nA,lost,102,5\n",
+            "Vendor, Ref, Price",
+        ),
+        (
+            ["A", "B"],
+            "supplier,lot,qty,price\nA,x,3,TBD\nB,x,4,TBD\n",
+            "supplier, lot, price",
+        ),
+    ] {
+        let key = format!("value: `layout: {{bids: [{first}]}}`");
+        assert_refused(&[table], &scenario(&bidders, ""), &[&key]);
+    }
+}
+
+#[test]
+fn one_bid_of_each_bidder_on_numbered_lots_is_not_taken_for_a_matrix() {
+    let scenario = scenario(&["A", "B", "C"], "");
+    for (lot, [one, other]) in [("RFQ", [1, 2]), ("RFQ", [701, 950]), ("Los", [1, 2])] {
+        let table = format!("Supplier,{lot},Net\nA,{one},300\nB,{one},400\nC,{other},500\n");
+        let key = format!("`layout: {{bids: [Supplier, {lot}, Net]}}`");
+        assert_refused(&[&table], &scenario, &[&key, "{row_names: true}"]);
+    }
+    for matrix in [
+        "firm,x,y\nA,1,3\nB,1,4\nC,2,5\n",
+        "firm,pen,car\nA,2,300\nB,2,400\nC,7,500\n",
+    ] {
+        assert_eq!(bids_of(&plan(&[matrix], &scenario)).len(), 6);
     }
 }

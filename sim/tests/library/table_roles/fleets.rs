@@ -58,27 +58,32 @@ fn written(stems: &[&str], units: &[(&str, f64)], random: &mut ChaCha8Rng) -> Wr
 
 #[test]
 fn a_fleet_is_read_rightly_or_names_the_column_that_is_not() {
-    const LENGTHS: [(&str, f64); 5] = [
+    const LENGTHS: [(&str, f64); 6] = [
         ("", 1.0),
+        ("yd", 0.9144),
         ("m", 1.0),
         ("km", 1e3),
         ("ft", 0.3048),
         ("miles", 1609.344),
     ];
-    const SPEEDS: [(&str, f64); 6] = [
+    const SPEEDS: [(&str, f64); 9] = [
         ("", 1.0),
         ("m/s", 1.0),
         ("kmh", 1.0 / 3.6),
         ("km/h", 1.0 / 3.6),
         ("mph", 0.44704),
         ("m/min", 1.0 / 60.0),
+        ("ft/min", 0.00508),
+        ("m/h", 1.0 / 3600.0),
+        ("yards/sec", 0.9144),
     ];
-    const TIMES: [(&str, f64); 5] = [
+    const TIMES: [(&str, f64); 6] = [
         ("", 1.0),
         ("sec", 1.0),
         ("min", 60.0),
         ("hours", 3600.0),
         ("ms", 1e-3),
+        ("wk", 604_800.0),
     ];
     let mut random = ChaCha8Rng::seed_from_u64(165);
     let mut at_once = 0;
@@ -195,7 +200,7 @@ fn a_converted_column_is_named_with_its_unit_and_formulas_see_it_as_written() {
         plan.tables,
         [
             "a.csv: 2 robots; name van_id, latitude lat, longitude lon, speed speed_kmh (km/h), \
-             max_length_m range_km (km); other columns colour; no links are given, so the range is \
+             max_length range_km (km); other columns colour; no links are given, so the range is \
              unlimited",
             "b.csv: 1 task; name stop_id, latitude lat, longitude lon, latest (s), duration \
              Duration (min)"
@@ -280,6 +285,13 @@ fn a_capacity_beside_unread_numbers_is_a_load_or_a_count_as_the_scenario_says() 
         "capacity: {attribute: capacity}",
     ];
     assert_refused(&tables, &plain(), &[load, count]);
+    for weight in ["400 kg", "\"1,200\""] {
+        assert_refused(
+            &[tables[0], &format!("x,y,weight\n1,0,{weight}\n")],
+            &plain(),
+            &[load, count],
+        );
+    }
     let heavy = [tables[0].replace(",\n", ",500\n"), tables[1].to_owned()];
     for (scenario, note, vans) in [
         (fleet(["", load], ""), "capacity (load)", 2),
@@ -345,6 +357,96 @@ fn columns_with_unknown_headings_lead_to_their_keys() {
 }
 
 #[test]
+fn a_unit_that_is_unknown_or_misplaced_must_be_stated() {
+    for (role, unit, factor, words) in [
+        ("speed", "km/h", 1.0 / 3.6, ["kmh", "km_per_h"]),
+        ("z", "ft", 0.3048, ["ft", "feet"]),
+        ("latest", "min", 60.0, ["min", "minutes"]),
+    ] {
+        let misplaced = words.map(|it| [format!("{it}_on_site"), format!("own_{it}_avg")]);
+        let unknown = ["own (cubits)", "own [?]", "own_months"].map(str::to_owned);
+        for heading in misplaced.as_flattened().iter().chain(&unknown) {
+            let robots = format!("x,y,speed,{heading}\n0,0,1,36\n");
+            let with = |more: &str| {
+                fleet(
+                    [&format!("{role}: {{attribute: '{heading}'{more}}}"), ""],
+                    "",
+                )
+            };
+            let offered = if unknown.contains(heading) { "" } else { unit };
+            assert_refused(
+                &[&robots, STOP],
+                &with(""),
+                &[heading, &format!("unit: {offered}")],
+            );
+            let found = plan(&[&robots, STOP], &with(&format!(", unit: {unit}")));
+            assert!(
+                (of_robot(&found, role) - 36.0 * factor).abs() < 1e-9,
+                "{heading}"
+            );
+        }
+    }
+    let robots = "x,y,speed,endurance_min,reach\n0,0,1,30,90\n";
+    let limit = |column: &str| {
+        fleet(
+            ["", ""],
+            &format!("routes: {{max_length: {{attribute: {column}}}}}"),
+        )
+    };
+    assert_refused(
+        &[robots, STOP],
+        &limit("endurance_min"),
+        &["unit of length"],
+    );
+    let line = &plan(&[robots, STOP], &limit("reach")).tables[0];
+    assert!(
+        line.ends_with("max_length reach; other columns endurance_min"),
+        "{line}"
+    );
+}
+
+#[test]
+fn mixed_units_get_a_warning() {
+    let (van, stop) = ("x_km,y_km,speed_kmh\n0,0,36\n", "x_km,y_km\n1,0\n");
+    let ranged = |range: u32| plain().replace("a.csv,", &format!("a.csv, range: {range},"));
+    let loads = fleet(
+        [
+            "capacity: {attribute: capacity_t}",
+            "demand: {attribute: demand_kg}",
+        ],
+        "",
+    );
+    for (tables, scenario, expected) in [
+        ([van, STOP], plain(), "`x: {attribute: x, unit: km}`"),
+        (
+            [van, "x_km,y\n1,0\n"],
+            plain(),
+            "`y: {attribute: y, unit: km}`",
+        ),
+        ([van, stop], ranged(5), "`range: 5000`"),
+        (
+            [
+                "x,y,speed,capacity_t\n0,0,1,1\n",
+                "x,y,demand_kg\n1,0,400\n",
+            ],
+            loads,
+            "loads are not converted",
+        ),
+        (
+            [VAN, "x,y,height_m\n1,0,4\n"],
+            plain(),
+            "`z: {attribute: height_m}`",
+        ),
+    ] {
+        let warnings = plan(&tables, &scenario).warnings.concat();
+        assert!(warnings.contains(expected), "{expected}: {warnings}");
+    }
+    let stated = fleet(["", "y: {attribute: y, unit: m}"], "");
+    assert_eq!(plan(&[van, "x_km,y\n1,0\n"], &stated).warnings, [""; 0]);
+    assert_eq!(plan(&[van, stop], &ranged(5_000)).warnings, [""; 0]);
+}
+
+#[test]
 fn rows_are_skipped_by_name() {
     let tasks = "stop,x,y\ndepot,0,0\nmill,30,0\ndepot,0,0\n";
     let skipping = |names: &str| plain().replace("b.csv,", &format!("b.csv, skip: [{names}],"));
@@ -394,7 +496,9 @@ fn a_time_is_read_or_its_mistake_is_named() {
     }
     for (time, mistake) in [
         ("08:75", "more than 59 minutes"),
-        ("2027-02-30T08:00", "day"),
+        ("2027-02-30T08:00", "no such day"),
+        ("2027-02-03T25:00", "a time up to"),
+        ("0800", "`08:00`"),
         ("1/8/2027 8:30", "begins with its year"),
         ("1899-12-31T08:30:00Z", "before 1970"),
         ("2027-01-08T08:30[Europe/Berlin]", "without its offset"),
@@ -419,6 +523,8 @@ fn a_night_shift_leads_to_hours_after_24() {
             .concat()
             .contains("write `26:00` for `02:00`")
     );
+    let open = plan(&[&owl("30:00"), &yard("02:00,")], &plain());
+    assert!(open.warnings.concat().contains("write `26:00` for `02:00`"));
     let late = plan(&[&owl("30:00"), &yard("25:00,26:00")], &plain());
     assert_eq!(
         (late.warnings.len(), run(&late).request().stitching.len()),

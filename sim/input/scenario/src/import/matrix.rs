@@ -77,6 +77,8 @@ pub(crate) struct Known<'a> {
     pub is_bidder: &'a dyn Fn(&str) -> bool,
     /// The number of container nodes.
     pub bidders: usize,
+    /// The heading of their names, if they come from a table.
+    pub bidders_heading: Option<&'a str>,
     /// Whether the scenario declares a request node of this name.
     pub is_lot: &'a dyn Fn(&str) -> bool,
     /// Whether a formula may turn scores into costs, of which an infinite one forbids a pair.
@@ -349,8 +351,8 @@ impl<'t, 'k> Matrix<'t, 'k> {
         let [bidder, lot] = columns.map(|column| quoted(&row[column].text));
         let line = self.table.line_of(first);
         let message = format!("duplicate score of {bidder} for {lot}; the first is in line {line}");
-        let hint =
-            "under `request`, write `repeats: highest`, `repeats: lowest` or `repeats: last`";
+        let hint = "under `request`, write `repeats: highest`, `repeats: lowest` or `repeats: last` \
+                    for the last row";
         ParseError::new(row[0].at, message).with_hint(hint)
     }
 
@@ -395,7 +397,11 @@ impl<'t, 'k> Matrix<'t, 'k> {
         parts.extend(listed("not read", others.map(|(_, cell)| &*cell.text)));
         if let Some(repeats) = self.known.repeats.filter(|_| scores.repeated > 0) {
             let rows = counted(scores.repeated as u64, "repeated bid");
-            parts.push(format!("{rows}, and the {} counts", repeats.name()));
+            let which = match repeats {
+                Repeats::Last => "last row",
+                _ => repeats.name(),
+            };
+            parts.push(format!("{rows}, and the {which} counts"));
         }
         parts.join("; ")
     }

@@ -12,7 +12,7 @@ use huddle_problem::plan::{Nanos, SECOND};
 use huddle_problem::wording::milliseconds;
 use huddle_problem::workload::{Source, Workload};
 use jiff::Timestamp;
-use jiff::civil::{DateTime, Time};
+use jiff::civil::{Date, DateTime, Time};
 use jiff::fmt::strtime;
 use jiff::fmt::temporal::Pieces;
 use jiff::tz::Offset;
@@ -163,8 +163,15 @@ pub fn mistake_in(text: &str) -> Option<String> {
     } else if !begins_with_year(text) {
         "is not a valid date, which begins with its year and has dashes, as in `2027-01-31 08:30`"
     } else {
+        let day = text.split([' ', 'T', 't', ',']).next()?;
         match parse_date(text) {
-            Err(error) => return Some(format!("is not a valid date: {error}")),
+            Err(_) if Date::strptime("%F", day).is_err() => {
+                "is not a valid date: the calendar has no such day"
+            }
+            Err(_) => {
+                "is not a valid date: after the day, expected a time up to `23:59:59`, and perhaps \
+                 an offset such as `+01:00`"
+            }
             Ok((_, None)) => {
                 "names a zone without its offset; add that, as in `2027-01-31T08:30+01:00`"
             }

@@ -12,6 +12,7 @@ use indexmap::IndexMap;
 use super::comparable::{AS_A_NUMBER, looks_like_number};
 use super::node_table::hints;
 use super::prelude::*;
+use crate::import::table::words;
 
 /// Reads the formula for the credits of a request; diagnostics point into it.
 pub fn read_credits(at: &Cursor) -> Option<Expression> {
@@ -111,7 +112,7 @@ pub fn read_demand(at: &Cursor) -> Option<Expression> {
 /// which is refused.
 ///
 /// `keys` is the form of such a node, and `field` names the nodes in warnings. Returns the unread
-/// attributes that are numbers.
+/// attributes that are numbers, or are called like a load, which may be written `400 kg`.
 pub fn check_request_attributes<'n>(
     at: &Cursor,
     field: &str,
@@ -203,7 +204,9 @@ pub fn check_request_attributes<'n>(
             let how = hints::unread_column(at, field, name);
             let how = how.unwrap_or_else(|| did_you_mean(at, name, known));
             at.context.warn(format!("{field}: {unread}{how}"));
-            numbers.extend(value.number().map(|_| *name));
+            if value.number().is_some() || words::has_any(name, hints::DEMAND.1) {
+                numbers.push(*name);
+            }
         }
     }
     numbers

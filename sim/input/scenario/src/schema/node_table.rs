@@ -3,6 +3,7 @@
 
 pub mod description;
 pub mod hints;
+mod mixed_units;
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -34,7 +35,7 @@ pub struct NodeTable {
     /// Where each row begins.
     rows: Vec<TextPosition>,
     /// The column with their names.
-    id: Option<String>,
+    pub id: Option<String>,
     /// What its other columns give, by their headings or through `attributes`.
     roles: Vec<Role>,
     /// How the times among these are written.
@@ -112,6 +113,7 @@ impl NodeTable {
 /// Names the columns of a table of bidders that nothing reads, and refuses a misspelt one. `at` is
 /// the scenario, and `limits` are the columns that have become limits of robots.
 pub fn check_columns(at: &Cursor, limits: &[&str]) {
+    mixed_units::warn(at);
     let tables = at.context.tables.borrow();
     let (Some(table), Some(section)) = (tables.get("container"), at.get("container")) else {
         return;

@@ -54,8 +54,9 @@ section! {
     struct Measured("container.attributes.attribute") {
         /// that attribute; nodes without it keep their values
         attribute: String = Name("an attribute").required().such_as(&["pace"]),
-        /// the unit of its numbers, in place of one at the end of its name or `routes.time_unit`
-        unit: &'static str = Word(&Unit::NAMES).required(),
+        /// the unit of its numbers, such as `min`, `km` or `km/h`, in place of one at the end of its
+        /// name or `routes.time_unit`
+        unit: String = Name("a unit").required().such_as(&["km/h"]),
     }
 }
 
@@ -132,21 +133,37 @@ pub fn unit_of(
             let hint = format!("write {minutes} or {seconds}");
             return at.fail(units::minutes_or_minimum(source, maximum), Some(hint));
         }
+        // Times of day and dates need no unit.
+        if let Some(quantity) = quantity.filter(|_| !at.context.is_stored)
+            && let Some(doubt) = units::doubt(source, quantity)
+            && nodes
+                .values(source)
+                .any(|(_, value)| value.number().is_some())
+        {
+            let unit = doubt.likely.map_or(quantity.base(), |unit| unit.name);
+            let hint = format!(
+                "if its numbers are in `{unit}`, write {}; `unit` may be {}",
+                copying(at.key(), source, Some(unit)),
+                quantity.listed()
+            );
+            return at.fail(doubt.message, Some(hint));
+        }
         return Some(unit.map(|(_, unit)| unit));
     };
-    // Another word has a diagnostic already.
-    let unit = Unit::named(stated.node.text()?)?;
-    if let Some(quantity) = quantity.filter(|it| *it != unit.quantity) {
-        let fitting = quantity.units().map(|it| quoted(it.name)).join(", ");
+    let name = stated.name()?;
+    let fits = |unit: &&Unit| quantity.is_none_or(|it| it == unit.quantity);
+    let Some(unit) = Unit::named(&name).filter(fits) else {
+        let all = vec![Quantity::Time, Quantity::Length, Quantity::Speed];
+        let fitting = quantity
+            .map_or(all, |it| vec![it])
+            .into_iter()
+            .map(Quantity::listed)
+            .join(", ");
         return stated.fail(
-            format!(
-                "{} is not a unit of {}",
-                quoted(unit.name),
-                quoted(at.key())
-            ),
+            format!("{} is not a unit of {}", quoted(&name), quoted(at.key())),
             Some(format!("expected one of {fitting}")),
         );
-    }
+    };
     if source == at.key()
         && unit.convert(1.0) != 1.0
         && mentions::in_formulas(at.document().node).contains(source)

@@ -62,8 +62,8 @@ pub const REQUEST: Form = declare! {
         /// what becomes of a row or a column of a table that may be the sum of the others; by default it is
         /// refused
         "totals" = Totals::FORM,
-        /// which of several bids of one bidder on one lot counts, in a list of bids; by default they
-        /// are refused
+        /// which of several bids of one bidder on one lot counts, in a list of bids; `last` is the
+        /// last row; by default they are refused
         "repeats" = Repeats::FORM,
         /// the names of rows of a table of nodes that are left out
         "skip" = super::container::SKIP,

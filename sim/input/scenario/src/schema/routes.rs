@@ -22,7 +22,7 @@ use super::calendar;
 use super::duration::UNITS;
 use super::node_table;
 use super::prelude::*;
-use crate::import::table::units::{Quantity, Unit};
+use crate::import::table::units::Quantity;
 use clock::Clock;
 
 /// The most pairs of a container node and a task. Every robot values every task, and keeps track of
@@ -70,7 +70,7 @@ section! {
         /// the attribute that has it; a node without it has no limit
         attribute: String = Name("a container attribute").required().such_as(&["battery"]) => read_attribute,
         /// the unit of its numbers, in place of one at the end of its name
-        unit: Option<&'static str> = Word(&Unit::NAMES).such_as(&["km"]),
+        unit: Option<String> = Name("a unit").such_as(&["km"]),
     }
 }
 

@@ -227,6 +227,21 @@ impl<'t> Column<'t> {
             });
             return None;
         }
+        let is_moment = ["earliest", "latest", "appears"].contains(&self.attribute);
+        if let [b'0', b'0'..=b'9', b'0'..=b'5', b'0'..=b'9'] = text.as_bytes()
+            && let Ok(number @ 1..) = text.parse::<u32>()
+            && is_moment
+            && self.unit.is_none()
+        {
+            let message = format!("{} may be a time of day, or a plain number", quoted(&text));
+            let (hours, minutes) = text.split_at(2);
+            let hint = format!("write all times like `{hours}:{minutes}`, or like `{number}`");
+            draft.report(ParseError {
+                field: format!("row[{}].{}", draft.rows.len(), self.attribute),
+                ..ParseError::new(cell.at, message).with_hint(hint)
+            });
+            return None;
+        }
         // Here, `+5` and `007` are no codes.
         Some(untyped::number(&text).unwrap_or(value))
     }

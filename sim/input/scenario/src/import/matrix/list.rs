@@ -41,6 +41,17 @@ struct Column<'t> {
     bidders: usize,
     /// Whether all its cells name request nodes that the scenario declares.
     has_lots: bool,
+    /// Whether the table of container nodes has their names under the same heading.
+    is_key_of_bidders: bool,
+    /// The least and the greatest of its cells, if all are numbers.
+    extremes: Option<(f64, f64)>,
+}
+
+/// What a heading is called after: `firm` for `Firm` and `firm_id`.
+fn noun_of(heading: &str) -> String {
+    words::identified_by(heading)
+        .unwrap_or(heading)
+        .to_lowercase()
 }
 
 impl<'t> Column<'t> {
@@ -66,6 +77,10 @@ impl<'t> Column<'t> {
         };
         let has_lots = different.iter().all(|cell| (known.is_lot)(&cell.text));
         let bidders = bidders.count();
+        let noun = noun_of(heading);
+        // Any table may have an `id` of its own.
+        let is_generic = ["", "id", "name", "index"].contains(&&*noun);
+        let numbers: Option<Vec<f64>> = different.iter().map(|it| table.number(it)).collect();
         Self {
             position,
             heading,
@@ -83,7 +98,18 @@ impl<'t> Column<'t> {
             different: different.len(),
             bidders,
             has_lots,
+            is_key_of_bidders: !is_generic && known.bidders_heading.map(noun_of) == Some(noun),
+            extremes: numbers.and_then(|all| all.into_iter().minmax().into_option()),
         }
+    }
+
+    /// Whether it counts 1, 1, 2 or the like, far below all numbers of the `other` column.
+    fn is_numbering_beside(&self, other: &Self) -> bool {
+        let (Some((first, last)), Some((least, _))) = (self.extremes, other.extremes) else {
+            return false;
+        };
+        let is_consecutive = last - first + 1.0 == self.different as f64;
+        self.has_repeats && first >= 1.0 && last > first && is_consecutive && least > 10.0 * last
     }
 
     fn has_only_bidders(&self) -> bool {
@@ -91,11 +117,26 @@ impl<'t> Column<'t> {
     }
 
     fn is_headed_as_bidders(&self) -> bool {
-        words::names_bidders(self.heading) || self.is_headed(&["company", "firm", "carrier"])
+        self.is_key_of_bidders
+            || words::names_bidders(self.heading)
+            || self.is_headed(&["company", "firm", "carrier", "user"])
     }
 
     fn is_headed_as_lots(&self) -> bool {
         words::names_lots(self.heading) || self.is_headed(&["auction", "tender", "contract"])
+    }
+
+    /// Whether the heading suggests lots, though too weakly to decide a reading.
+    fn is_headed_as_references(&self) -> bool {
+        self.is_headed(&[
+            "rfq",
+            "rfp",
+            "ref",
+            "reference",
+            "package",
+            "listing",
+            "lane",
+        ])
     }
 
     fn is_headed_as_ids(&self) -> bool {
@@ -114,12 +155,7 @@ impl<'t> Column<'t> {
 
     /// Whether both are called after the same thing, as `firm` and `firm_id` are.
     fn is_twin_of(&self, other: &Self) -> bool {
-        let noun = |it: &Self| {
-            words::identified_by(it.heading)
-                .unwrap_or(it.heading)
-                .to_lowercase()
-        };
-        noun(self) == noun(other)
+        noun_of(self.heading) == noun_of(other.heading)
     }
 }
 
@@ -215,6 +251,17 @@ fn may_be_list(columns: &[Column]) -> bool {
     if names > 1 && columns.iter().any(Column::is_headed_as_values) {
         return true;
     }
+    // Of two columns of scores, one may number the lots of the other.
+    let suggests_lots = |it: &Column| it.is_headed_as_lots() || it.is_headed_as_references();
+    let numbers_lots = |lots: &Column, values: &Column| {
+        lots.may_name
+            && (suggests_lots(lots) && !suggests_lots(values) || lots.is_numbering_beside(values))
+    };
+    if let Some([one, other]) = columns.iter().filter(|it| !it.is_label).collect_array()
+        && (numbers_lots(one, other) || numbers_lots(other, one))
+    {
+        return true;
+    }
     // Bidders in a column that a matrix would take for scores may also be chance.
     let names_rows = |it: &Column| it.is_label && it.has_only_bidders() && !it.has_repeats;
     first.position == 0
@@ -237,12 +284,15 @@ fn readings<'c, 't>(columns: &'c [Column<'t>], known: Known) -> Vec<[&'c Column<
     };
     let mut values = columns.iter().collect_vec();
     values.retain(|it| !is_headed_as_names(it) && (it.has_scores || it.is_headed_as_values()));
-    prefer(&mut values, |it| it.has_scores);
     // A `weight` may be the value, but does not rule out a number with an unknown heading.
     let is_telling =
         |it: &&Column| it.is_headed_as_values() && !it.is_headed(&["weight", "data", "rate"]);
-    if values.iter().any(is_telling) {
-        prefer(&mut values, Column::is_headed_as_values);
+    if values.iter().any(|it| it.has_scores && is_telling(it)) {
+        values.retain(|it| it.has_scores && it.is_headed_as_values());
+    } else {
+        // A `price` of `TBD` does not leave its role to a quantity.
+        prefer(&mut values, |it| it.has_scores || is_telling(&it));
+        values.order_by_key(|it| !is_telling(it));
     }
 
     let mut names = columns.iter().collect_vec();
@@ -269,6 +319,7 @@ fn bidders<'c, 't>(names: &[&'c Column<'t>], known: Known) -> Vec<&'c Column<'t>
     let mut candidates = names.to_vec();
     prefer(&mut candidates, |it| it.has_words && it.bidders > 0);
     prefer(&mut candidates, |it| it.is_headed(&["bidder"]));
+    prefer(&mut candidates, |it| it.is_key_of_bidders && it.bidders > 0);
     // Numbers may name container nodes by chance, so they do not overrule a heading.
     prefer(&mut candidates, |it| {
         it.bidders > 0 || it.is_headed_as_bidders()
@@ -283,8 +334,9 @@ fn bidders<'c, 't>(names: &[&'c Column<'t>], known: Known) -> Vec<&'c Column<'t>
             it.is_headed_as_bidders() && (it.bidders > 0 || !has_any_bidders)
         });
     }
-    // It is no chance if one column has all container nodes, and the others cannot be bidders.
-    let is_possible = |it: &&&Column| it.has_only_bidders() || it.is_headed_as_bidders();
+    // It is no chance if one column has all container nodes, and the others cannot be bidders. A few
+    // unknown names do not rule a column out, since they may be stale.
+    let is_possible = |it: &&&Column| 2 * it.bidders >= it.different || it.is_headed_as_bidders();
     if let Ok(only) = candidates.iter().filter(is_possible).exactly_one()
         && only.has_only_bidders()
         && only.bidders == known.bidders
@@ -293,9 +345,9 @@ fn bidders<'c, 't>(names: &[&'c Column<'t>], known: Known) -> Vec<&'c Column<'t>
     }
     let rank = |it: &Column| {
         (
-            !it.has_only_bidders(),
             !it.is_headed_as_bidders(),
-            it.is_headed_as_lots(),
+            it.is_headed_as_lots() || it.is_headed_as_references(),
+            !it.has_only_bidders(),
         )
     };
     candidates.order_by_key(|it| rank(it));
@@ -321,9 +373,10 @@ fn lots<'c, 't>(names: &[&'c Column<'t>], bidders: &Column) -> Vec<&'c Column<'t
     // The id of a bid differs in every row, and lots have words or ids more often than plain numbers.
     candidates.order_by_key(|it| {
         (
+            it.is_headed(&["status", "state", "result", "currency", "channel"]),
             !it.has_repeats,
             !it.is_headed_as_ids(),
-            !it.is_headed_as_lots(),
+            !it.is_headed_as_lots() && !it.is_headed_as_references(),
             !it.has_words,
         )
     });

@@ -20,7 +20,7 @@ pub fn listed<'n>(title: &str, names: impl Iterator<Item = &'n str>) -> Option<S
     let shown = names.iter().take(MAX_LISTED).join(", ");
     match names.len() {
         0 => None,
-        ..=MAX_LISTED => Some(format!("{title} {shown}")),
+        1..=MAX_LISTED => Some(format!("{title} {shown}")),
         all => Some(format!("{title} {shown} and {} more", all - MAX_LISTED)),
     }
 }

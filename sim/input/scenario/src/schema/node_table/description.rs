@@ -1,5 +1,6 @@
 //! The line that says how a table of nodes or edges was read.
 
+use huddle_problem::model::route::MaxLength;
 use huddle_problem::model::{Capacity, TYPE_ATTRIBUTE};
 use huddle_problem::plan::Plan;
 use huddle_problem::wording::counted;
@@ -10,7 +11,7 @@ use crate::import::table::{listed, role_in};
 use crate::import::{Headings, Role, meaning};
 use crate::schema::calendar;
 use crate::schema::prelude::*;
-use crate::schema::routes::fleet::CAPACITY;
+use crate::schema::routes::fleet::{CAPACITY, MAX_LENGTH};
 
 /// The attributes that have a meaning in any table of request nodes.
 const OF_LOTS: [&str; 5] = ["demand", "only", "reserve", "required", "optional"];
@@ -93,11 +94,12 @@ impl Line<'_> {
         let (roles, others): (Vec<_>, Vec<_>) = table.roles.iter().partition(|it| self.is_role(it));
         let others = others.iter().map(|other| &*other.heading);
         let others = others.filter(|heading| roles.iter().all(|role| role.heading != *heading));
+        let others = others.filter(|heading| table.id.as_deref() != Some(heading));
         let others = listed("other columns", others);
         let roles = roles.iter().map(|role| {
             let note = self.note(role).map(|note| format!(" ({note})"));
             let note = note.filter(|note| !role.heading.ends_with(note));
-            role_in(&role.attribute, &role.heading) + &note.unwrap_or_default()
+            role_in(self.name_of(role), &role.heading) + &note.unwrap_or_default()
         });
         let links = self.section.built.and_then(|built| built.default_links);
         [
@@ -122,9 +124,20 @@ impl Line<'_> {
         self.plan.instance.routes.is_some()
     }
 
+    /// What a role is called. Any attribute may have the longest routes.
+    fn name_of<'r>(&self, role: &'r Role) -> &'r str {
+        let routes = self.plan.instance.routes.as_ref();
+        match routes.and_then(|routes| routes.max_length.as_ref()) {
+            Some(MaxLength::Attribute(name)) if self.is_container() && *name == role.attribute => {
+                MAX_LENGTH
+            }
+            _ => &role.attribute,
+        }
+    }
+
     /// Whether a column has a meaning here, or gives an attribute of another name.
     fn is_role(&self, role: &Role) -> bool {
-        let name = &*role.attribute;
+        let name = self.name_of(role);
         name != role.heading
             || role.unit.is_some()
             || name == TYPE_ATTRIBUTE
@@ -142,7 +155,7 @@ impl Line<'_> {
             return None;
         }
         let instance = &self.plan.instance;
-        match Quantity::of(&role.attribute) {
+        match Quantity::of(self.name_of(role)) {
             Some(Quantity::Time) => match self.table.notations.get(&role.attribute)? {
                 Notation::Dates => Some("dates, UTC unless they have an offset"),
                 Notation::Plain => {

@@ -49,7 +49,7 @@ const OPTIONAL: [Clue; 3] = [
             "latest", "end", "until", "close", "closes", "due", "deadline",
         ],
     ),
-    ("z", &["alt", "altitude", "elevation"]),
+    ("z", &["alt", "altitude", "elevation", "height"]),
 ];
 
 const OF_ROBOTS: [Clue; 2] = [
@@ -75,6 +75,11 @@ impl Given<'_> {
         let key = overlay::copying(attribute, column, None);
         if attribute != SPEED.0 || units::split(column, Quantity::Speed).is_some() {
             return Some(key);
+        }
+        if let Some(doubt) = units::doubt(column, Quantity::Speed) {
+            let unit = doubt.likely.map_or("km/h", |unit| unit.name);
+            let key = overlay::copying(attribute, column, Some(unit));
+            return Some(format!("{key} if its numbers are in `{unit}`"));
         }
         let in_kmh = overlay::copying(attribute, column, Some("km/h"));
         Some(format!(
@@ -147,6 +152,7 @@ pub fn unread_column(at: &Cursor, section: &str, column: &str) -> Option<String>
     let by_words = clues.find(|(_, clues)| words::has_any(column, clues));
     let is_duration = section == "request"
         && (units::split(column, Quantity::Time).is_some()
+            && units::split(column, Quantity::Length).is_none()
             || words::has_any(column, &["duration", "service"]));
     let attribute = by_words
         .map(|(attribute, _)| *attribute)

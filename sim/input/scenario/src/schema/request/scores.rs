@@ -143,9 +143,16 @@ fn read<T>(
     let text = text.map_err(|diagnostic| at.report(diagnostic)).ok()?;
     let names = declared.iter().flat_map(|name| [name, group_of(name)]);
     let names: FxHashSet<&str> = names.collect();
+    let of_bidders = at
+        .context
+        .tables
+        .borrow()
+        .get("container")
+        .and_then(|it| it.id.clone());
     let known = Known {
         is_bidder: &|name| container.find(name).is_some(),
         bidders: container.len(),
+        bidders_heading: of_bidders.as_deref(),
         is_lot: &|name| names.contains(name),
         has_formula: at.document().has("credits"),
         totals: at.sibling("totals").and_then(|at| Totals::read(&at)),

@@ -239,7 +239,7 @@ fn hours_and_minutes(time: Nanos) -> String {
     format!("{:02}:{:02}", minutes / 60, minutes % 60)
 }
 
-/// Warns of a task that has expired when a night shift begins, but would be open a day later.
+/// Warns of a task whose times are all before a night shift, but would be open a day later.
 pub fn warn_about_midnight(
     at: &Cursor,
     routes: &Routes,
@@ -249,19 +249,26 @@ pub fn warn_about_midnight(
     let day = DAY as Nanos * SECOND;
     let robots = start::robots(at.container()?, routes);
     let end = robots.iter().filter_map(|robot| robot.latest).max()?;
+    let last_time = |task: &Task| task.latest.unwrap_or(task.earliest);
     let is_of_next_day = |task: &&Task| {
-        task.latest.is_some_and(|latest| latest < routes.start) && task.earliest + day <= end
+        let has_window = task.latest.is_some() || task.earliest > 0;
+        has_window && last_time(task) < routes.start && task.earliest + day <= end
     };
     let task = tasks
         .iter()
         .find(is_of_next_day)
         .filter(|_| routes.start < day)?;
+    let verb = if task.latest.is_some() {
+        "closes"
+    } else {
+        "opens"
+    };
     at.context.warn(format!(
-        "routes: the window of {} closes before the first shift begins; if it is on the next day, \
+        "routes: the window of {} {verb} before the first shift begins; if it is on the next day, \
          write `{}` for `{}`",
         quoted(request.name(task.request)),
-        hours_and_minutes(task.latest? + day),
-        hours_and_minutes(task.latest?)
+        hours_and_minutes(last_time(task) + day),
+        hours_and_minutes(last_time(task))
     ));
     Some(())
 }

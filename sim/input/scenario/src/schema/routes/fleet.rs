@@ -136,10 +136,10 @@ fn apply_capacity(
     if at.has(CAPACITY) {
         return false;
     }
-    if let Some(container) = at.get("container") {
-        if at.has("resources") || refuse_possible_loads(&container, unread).is_none() {
-            resources::check_values(&container, CAPACITY, Quantity::Slots);
-        }
+    if let Some(container) = at.get("container")
+        && (at.has("resources") || refuse_possible_loads(&container, unread).is_none())
+    {
+        resources::check_values(&container, CAPACITY, Quantity::Slots);
     }
     *capacity = Some(Capacity::Attribute(CAPACITY.to_owned()));
     true

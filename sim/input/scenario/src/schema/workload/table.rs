@@ -889,6 +889,17 @@ fn find_column(at: &Cursor, name: &str) -> Option<usize> {
 
 /// A formula over columns.
 fn read_formula(at: &Cursor) -> Option<Expression> {
+    let is_column = |name: &str| at.columns.iter().any(|column| column == name);
+    let reads_columns = |formula: Expression| formula.attributes().iter().all(|it| is_column(it));
+    if let Some(heading) = at.node.text().filter(|text| is_column(text))
+        && !Expression::parse(heading).is_ok_and(reads_columns)
+    {
+        let formula = crate::writing::text(&format!("{{{heading}}}"));
+        return at.fail(
+            format!("in a formula, the column {} needs braces", quoted(heading)),
+            Some(format!("write `{}: {formula}`, with the quotes", at.key())),
+        );
+    }
     let formula = at.formula()?;
     if formula.uses_base() {
         return at.fail(

@@ -15,11 +15,15 @@ use crate::import::table::{CsvTable, has_values, role_in};
 
 /// The unit of a time whose formula is just a column, if its heading ends in one.
 pub(super) fn of(formula: &Expression) -> Option<&'static Unit> {
+    Some(units::split(bare_column(formula)?, Quantity::Time)?.1)
+}
+
+/// The column that is all of a formula.
+fn bare_column(formula: &Expression) -> Option<&str> {
     let [column] = formula.attributes() else {
         return None;
     };
-    let is_bare = formula.source().trim().trim_matches(['{', '}']) == column;
-    Some(units::split(column, Quantity::Time).filter(|_| is_bare)?.1)
+    (formula.source().trim().trim_matches(['{', '}']) == column).then_some(column)
 }
 
 /// Refuses a time that reads numbers with a unit in their heading, but may or may not mean it.
@@ -38,6 +42,17 @@ pub(super) fn check(table: &CsvTable, formula: &Expression) -> Result<(), ParseE
         .filter(|_| !converts_units(formula))
     {
         let cell = table.column(name).and_then(|column| first.get(column));
+        if let Some(doubt) = bare_column(formula).and_then(|it| units::doubt(it, Quantity::Time))
+            && cell.is_some_and(|it| table.number(it).is_some())
+        {
+            let (unit, factor) = doubt
+                .likely
+                .map_or(("s", 1.0), |it| (it.name, it.convert(1.0)));
+            let hint = format!(
+                "multiply it by the seconds in its unit: for `{unit}`, write `\"{source} * {factor}\"`"
+            );
+            return Err(ParseError::new(table.start(), doubt.message).with_hint(hint));
+        }
         let Some((_, unit)) = units::split(name, Quantity::Time) else {
             continue;
         };
