@@ -96,7 +96,7 @@ const GROUPS: &[Group] = &[
                 "jobs without an answer",
                 Count,
                 Less,
-                "no answer arrived in time in any attempt, if auctions have a `deadline`",
+                "no attempt found a place, and the last lacked answers, if auctions have a `deadline`",
             ),
         ],
     },

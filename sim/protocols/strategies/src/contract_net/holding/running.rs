@@ -117,7 +117,8 @@ impl Step<'_> {
         let is_running = holding.runs();
         let patience = if is_running { net.lease } else { net.lease / 4 };
         // Under the raw transport, a new auction would have to get through the same losses first.
-        let may_wait = !is_running && !net.refuses_when_full(holding.job());
+        let is_refusable = holding.job().is_bound || net.refuses_when_full(holding.job());
+        let may_wait = !is_running && !is_refusable;
         let persistence = if may_wait { net.lease * 3 } else { 0 };
         // Tasks must not keep their reservations without a quorum lease.
         let deadline = self
