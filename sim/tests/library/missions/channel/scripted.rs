@@ -100,7 +100,7 @@ pub fn play(
 /// The same for any strategy. Returns the error of a run that fails.
 pub fn try_play(
     places: &[[f64; 2]],
-    strategy: impl MissionStrategy + Clone + Send + Sync + 'static,
+    strategy: impl MissionStrategy + Clone + 'static,
     more: &str,
     seed: u64,
     observer: Option<&mut dyn Observer>,
