@@ -2,6 +2,7 @@
 //! worked out by hand.
 
 mod faults;
+mod lost_news;
 mod missing_answers;
 
 use huddle_sim::Registry;

@@ -42,6 +42,7 @@
 //! | `quorum` | the nodes that decide where a job may run that must never run twice |
 //! | `quorum_lease`, `quorum_member` | what its holder does, and what they do |
 //! | `packet` | messages between nodes that are not neighbours |
+//! | `outbox` | those that are repeated until they are acknowledged |
 //! | `ask_all` | the same for one request, among all nodes |
 
 mod ask_all;
@@ -53,6 +54,7 @@ mod heartbeat;
 mod holding;
 mod job;
 mod links;
+mod outbox;
 mod packet;
 mod quorum;
 mod quorum_lease;
@@ -90,10 +92,11 @@ use claim_log::{ClaimLog, Finished};
 use coordinator::Group;
 pub use heartbeat::Heartbeat;
 use heartbeat::Neighbour;
-use holding::Holding;
+use holding::{Holding, Reply};
 use job::Terms;
 pub use job::{Job, Labels};
 use links::OwnLinks;
+use outbox::Unacknowledged;
 pub use packet::{Content, Packet, Recipients, Route, Serial};
 pub use quorum::{Configuration, FirstQuorum, Members, NodeQuorum, Quorum, quorums};
 use quorum_member::Grant;
@@ -101,7 +104,7 @@ pub use quorum_member::{LeaseDecision, LeaseReply, LeaseRequest, Revision};
 pub use settings::{ContainerSize, Reliability, Settings};
 use shared::Shared;
 use table::{Ring, Table};
-use worker::{PendingRelease, Tenancy};
+use worker::Tenancy;
 
 /// An auction. Every announcement of a job is one of its own, so that late answers to an earlier
 /// one change nothing.
@@ -306,16 +309,16 @@ pub struct Node {
     list: u32,
     /// The reservations of jobs on this node.
     tenancies: Shared<Table<u32, Tenancy>>,
-    /// Releases that other nodes have yet to acknowledge.
-    releases: Vec<PendingRelease>,
+    /// Packets that other nodes have yet to acknowledge.
+    outbox: Vec<Unacknowledged>,
     /// When they are retransmitted next; [`Nanos::MAX`] if no timer is set.
-    releases_at: Nanos,
+    outbox_at: Nanos,
     /// The reservations that it has released or denied, by job and holder. A late request for one
     /// of them is void.
     released: Shared<Ring<(u32, ContainerId), ReleaseRecord>>,
-    /// Awards that it has answered, by job, sender and version: whether it took the job, and when.
+    /// Awards that it has answered, by job, sender and version: how, and when.
     /// Two holders of a job may use the same versions.
-    answered: Shared<Ring<AwardId, (bool, Nanos)>>,
+    answered: Shared<Ring<AwardId, (Reply, Nanos)>>,
     /// Jobs that were handed over to it, whose givers wait for the news that they are safe.
     unconfirmed: Vec<u32>,
     /// Jobs that have run as long as they should.
@@ -355,8 +358,8 @@ impl Node {
 enum Alarm {
     /// Neighbours expect a heartbeat.
     HeartbeatTick,
-    /// Nobody has acknowledged a release.
-    Releases,
+    /// Nobody has acknowledged a packet.
+    Outbox,
     /// An auction has reached its half-time, or closes.
     Deadline,
     /// The holder of a job goes on.
@@ -371,7 +374,7 @@ impl From<Alarm> for Timer {
     fn from(alarm: Alarm) -> Self {
         let (kind, number) = match alarm {
             Alarm::HeartbeatTick => (0, 0),
-            Alarm::Releases => (0, 1),
+            Alarm::Outbox => (0, 1),
             Alarm::Deadline => (0, 2),
             Alarm::Job(job) => (1, job),
             Alarm::Tenancy(job) => (2, job),
@@ -386,7 +389,7 @@ impl From<Timer> for Alarm {
         let number = bits >> 2;
         match (bits & 3, number) {
             (0, 0) => Self::HeartbeatTick,
-            (0, 1) => Self::Releases,
+            (0, 1) => Self::Outbox,
             (0, _) => Self::Deadline,
             (1, _) => Self::Job(number),
             (2, _) => Self::Tenancy(number),
@@ -610,8 +613,8 @@ impl Protocol for ContractNet {
             held: Shared::default(),
             list: 1,
             tenancies: Shared::default(),
-            releases: Vec::new(),
-            releases_at: Nanos::MAX,
+            outbox: Vec::new(),
+            outbox_at: Nanos::MAX,
             released: Shared::default(),
             answered: Shared::default(),
             unconfirmed: Vec::new(),
@@ -803,7 +806,7 @@ impl Step<'_> {
             Input::TaskEnded { job, .. } => self.end_tasks(job),
             Input::Timer(timer) => match timer.into() {
                 Alarm::HeartbeatTick => self.heartbeat_tick(),
-                Alarm::Releases => self.retransmit_releases(),
+                Alarm::Outbox => self.retransmit_outbox(),
                 Alarm::Deadline => self.meet_deadlines(),
                 Alarm::Job(job) => self.on_job_timer(job),
                 Alarm::Tenancy(job) => self.check_lease(job),
@@ -840,8 +843,8 @@ impl Step<'_> {
     fn resume(&mut self) {
         // Its timers were lost.
         self.node.tick_at = Nanos::MAX;
-        self.node.releases_at = Nanos::MAX;
-        self.expect_releases();
+        self.node.outbox_at = Nanos::MAX;
+        self.expect_acknowledgements();
         // It may have stopped before it started.
         self.start();
         for neighbour in &mut self.node.neighbours {

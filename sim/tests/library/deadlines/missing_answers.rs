@@ -8,7 +8,7 @@ use crate::outages::run;
 use crate::support::{Dice, cases};
 
 /// Nodes with these CPUs, in a line that begins at `n0`.
-fn line(cpus: &[usize]) -> String {
+pub fn line(cpus: &[usize]) -> String {
     let nodes = cpus.iter().enumerate();
     let nodes = nodes.map(|(node, cpu)| format!("n{node}: {{cpu: {cpu}}}"));
     let edges = (1..cpus.len()).map(|node| format!("[n{}, n{node}]", node - 1));

@@ -59,6 +59,9 @@ pub struct Holding {
     priced_out: u8,
     /// Whether answers were missing in the last of them, or in the reservations that followed.
     lacks_answers: bool,
+    /// Whether a node has ever left a request for capacity unanswered. What it has reserved may then be
+    /// in the way of the next auction.
+    has_met_silence: bool,
     /// The node from which it is announced and the route there, unless that is this node.
     origin: Option<(ContainerId, Route)>,
     /// The coordinator that should have claimed it by the time that it is due.
@@ -108,6 +111,27 @@ enum State {
     Ending,
 }
 
+/// How a node has answered an award.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum Reply {
+    /// It has taken the job.
+    Taken,
+    /// It, or another node of the job, had no free capacity.
+    Refused,
+    /// This node of the job has answered no request for capacity.
+    Silent(ContainerId),
+}
+
+impl Reply {
+    /// The packet that gives the job back; `full` is the node that lacks capacity, if one does.
+    fn refusal(self, full: ContainerId) -> Content {
+        match self {
+            Self::Silent(node) => Content::Silent(node),
+            _ => Content::Refused(full),
+        }
+    }
+}
+
 impl Holding {
     fn new(claim: Claim, state: State, now: Nanos) -> Self {
         Self {
@@ -120,6 +144,7 @@ impl Holding {
             failures: 0,
             priced_out: 0,
             lacks_answers: false,
+            has_met_silence: false,
             origin: None,
             left_to: None,
             attempts: 0,
@@ -475,7 +500,7 @@ impl Step<'_> {
             && !holding.runs()
         {
             // A copy of the award must not make its giver believe that the job runs here.
-            self.remember_answer(job, giver, holding.reserved, false);
+            self.remember_answer(job, giver, holding.reserved, Reply::Refused);
         }
         self.release_all(job, holding.reserved, holding.workers);
         self.effects.report(job, JobEvent::Relinquished);

@@ -115,6 +115,8 @@ pub enum Content {
     Accepted(Claim),
     /// This node has no free capacity for the job, or not any more.
     Refused(ContainerId),
+    /// The sender gives an award back, since this node has answered no request for capacity.
+    Silent(ContainerId),
     /// The holder of a job that must never run twice asks what the receiver's clock shows, so that
     /// it can say until when a lease lasts.
     AskTime,
@@ -166,6 +168,10 @@ pub enum Content {
     },
     /// That auction has closed without a bid, and answers were missing.
     NoAnswer,
+    /// Something that is repeated until it is acknowledged, with a number that its copies share.
+    Notice(u32, Box<Content>),
+    /// Acknowledges the notice with this number.
+    Noted(u32),
 }
 
 /// Hands over a job.
@@ -217,7 +223,11 @@ impl Content {
         match self {
             Self::Award(_) | Self::Reserve(_) => MessageKind::Reserve,
             Self::Accepted(..) | Self::Reserved(..) => MessageKind::Reserved,
-            Self::Refused(_) | Self::Move | Self::TakeBack { .. } => MessageKind::Refused,
+            Self::Refused(_) | Self::Silent(_) | Self::Move | Self::TakeBack { .. } => {
+                MessageKind::Refused
+            }
+            Self::Notice(_, content) => content.kind(),
+            Self::Noted(_) => MessageKind::Acknowledgement,
             Self::Origin { .. } => MessageKind::Claims,
             Self::CallForBids(..) => MessageKind::Announce,
             Self::Bids { .. } | Self::NoAnswer => MessageKind::Answer,
@@ -240,6 +250,9 @@ impl Content {
             }
             Self::Accepted(claim) => format!("{} holds it", name(claim.holder)),
             Self::Refused(node) => format!("{} has no free capacity", name(*node)),
+            Self::Silent(node) => format!("{} does not answer", name(*node)),
+            Self::Notice(_, content) => content.summarise(name),
+            Self::Noted(_) => "has got the notice".to_owned(),
             Self::AskTime => "what time is it?".to_owned(),
             Self::Time(_) => "tells the time".to_owned(),
             Self::Reserve(reserve) if reserve.tasks.is_empty() && reserve.is_renewal() => {
@@ -297,7 +310,8 @@ impl Content {
                 claim.wire_bytes() + claim.job.kind_bytes()
             }
             Self::TakeBack { job, .. } => 1 + job.wire_bytes(),
-            Self::Refused(_) => 5,
+            Self::Refused(_) | Self::Silent(_) | Self::Noted(_) => 5,
+            Self::Notice(_, content) => 4 + content.wire_bytes(),
             Self::Reserve(reserve) => {
                 12 + reserve.tasks.len() * 2
                     + load_bytes(&reserve.links)
@@ -504,7 +518,7 @@ impl Step<'_> {
         }
     }
 
-    fn next_serial(&mut self) -> Serial {
+    pub(super) fn next_serial(&mut self) -> Serial {
         self.node.last_serial = self.node.last_serial.wrapping_add(1);
         (self.node.id, self.node.last_serial)
     }
@@ -536,6 +550,28 @@ impl Step<'_> {
             Content::Award(award) => self.awarded((from, back), version, *award),
             Content::Accepted(claim) => self.accepted(claim),
             Content::Refused(node) => self.refused(job, version, node),
+            Content::Silent(node) => self.missed_confirmation(job, version, node),
+            Content::Notice(number, content) => {
+                self.post(
+                    from,
+                    Some(back.clone()),
+                    job,
+                    version,
+                    Content::Noted(number),
+                );
+                if self.is_new((from, number)) {
+                    self.read(Packet {
+                        from,
+                        job,
+                        version,
+                        content: *content,
+                        route: Route::new(),
+                        back,
+                        kind,
+                    });
+                }
+            }
+            Content::Noted(number) => self.on_noted(number),
             Content::AskTime => self.post(from, Some(back), job, version, Content::Time(self.now)),
             Content::Time(time) => self.told_time(from, job, version, time),
             Content::Reserve(reserve) => self.reserve((from, back), job, version, &reserve),

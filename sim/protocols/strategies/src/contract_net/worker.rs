@@ -107,18 +107,6 @@ impl Tenancy {
     }
 }
 
-/// Capacity that must be released, until the node acknowledges it.
-#[derive(Clone, Hash)]
-pub struct PendingRelease {
-    job: JobId,
-    version: u32,
-    node: ContainerId,
-    route: Option<Route>,
-    since: Nanos,
-    /// It is not repeated before this time.
-    quiet_until: Nanos,
-}
-
 impl ContractNet {
     /// Whether a job may preempt any others.
     pub(super) fn may_preempt(&self, job: &Job) -> bool {
@@ -543,13 +531,8 @@ impl Step<'_> {
         if holder == self.node.id && !is_bound {
             return self.place_again(job);
         }
-        self.post(
-            holder,
-            Some(route),
-            job,
-            version,
-            Content::Refused(self.node.id),
-        );
+        let refusal = Content::Refused(self.node.id);
+        self.notify(holder, Some(route), job, version, refusal);
     }
 
     /// Releases what a job has on other nodes, and here.
@@ -563,97 +546,7 @@ impl Step<'_> {
             if !worker.is_reserved && worker.since.is_none() {
                 continue;
             }
-            self.post(
-                worker.node,
-                worker.route.clone(),
-                job,
-                version,
-                Content::Release,
-            );
-            if self.net.repeats() && worker.node != self.node.id {
-                let Worker { node, route, .. } = worker;
-                self.node.releases.push(PendingRelease {
-                    job,
-                    version,
-                    node,
-                    route,
-                    since: self.now,
-                    quiet_until: 0,
-                });
-                self.expect_releases();
-            }
+            self.post_until_acknowledged(worker.node, worker.route, job, version, Content::Release);
         }
-    }
-
-    /// Sets the timer for retransmitting releases, unless it is set.
-    pub(super) fn expect_releases(&mut self) {
-        let releases = self.node.releases.iter();
-        let timeout = |route| self.net.timeout(route, 0).or(self.net.raw_timeout());
-        let routes = releases.filter_map(|it| timeout(it.route.as_ref()));
-        if let Some(next) = routes.min().filter(|_| self.node.releases_at == Nanos::MAX) {
-            self.node.releases_at = self.now + next;
-            self.set(self.node.releases_at, Alarm::Releases);
-        }
-    }
-
-    /// Retransmits the releases that nobody has acknowledged.
-    pub(super) fn retransmit_releases(&mut self) {
-        let round_trip = self.net.reliability.map(|it| it.round_trip);
-        let round_trip = round_trip.or(self.net.deadline);
-        let Some(round_trip) = round_trip.filter(|_| self.node.releases_at <= self.now) else {
-            return;
-        };
-        self.node.releases_at = Nanos::MAX;
-        // By then, the leases have ended by themselves. Under the raw transport, there are none, but
-        // the node is probably down.
-        let since = self.now.saturating_sub(self.net.lease * 2);
-        let attempts = u64::from(self.net.attempts);
-        let raw_since = self
-            .now
-            .saturating_sub(self.net.raw_timeout().unwrap_or(0) * attempts);
-        self.node
-            .releases
-            .retain(|it| it.since >= since.min(raw_since));
-        let mut due = Vec::new();
-        for one in self
-            .node
-            .releases
-            .iter_mut()
-            .filter(|it| it.quiet_until <= self.now)
-        {
-            // A node that stays silent is probably down. So the pauses grow, up to those between
-            // two searches.
-            let pause = (self.now.saturating_sub(one.since) / 8).min(self.net.search_timeout());
-            if pause > 2 * round_trip {
-                one.quiet_until = self.now + pause;
-            }
-            due.push(one.clone());
-        }
-        for PendingRelease {
-            job,
-            version,
-            node,
-            route,
-            ..
-        } in due
-        {
-            let kind = MessageKind::Retransmission;
-            self.post_as(kind, node, route, job, version, Content::Release);
-        }
-        self.expect_releases();
-    }
-
-    /// A node acknowledges a release.
-    pub(super) fn on_released(
-        &mut self,
-        from: ContainerId,
-        job: JobId,
-        version: u32,
-        lasted: bool,
-    ) {
-        self.node
-            .releases
-            .retain(|it| (it.node, it.job, it.version) != (from, job, version));
-        self.ended(job, version, from, lasted);
     }
 }

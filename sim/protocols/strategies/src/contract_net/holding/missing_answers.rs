@@ -3,7 +3,6 @@
 
 use std::sync::Arc;
 
-use huddle_model::ContainerId;
 use huddle_model::job::NoDeal;
 use huddle_model::time::Nanos;
 
@@ -32,14 +31,6 @@ impl Step<'_> {
         } else {
             self.got_no_answer(id);
         }
-    }
-
-    /// A node has answered no request for capacity, which does not show that it has none.
-    pub(super) fn missed_confirmation(&mut self, id: JobId, version: u32, node: ContainerId) {
-        if let Some(holding) = self.node.held.get_mut(&id) {
-            holding.lacks_answers = true;
-        }
-        self.refused(id, version, node);
     }
 
     /// The last attempt for a job has failed for lack of an answer.

@@ -10,7 +10,7 @@ use huddle_model::random::{Purpose, below, draw};
 use huddle_model::time::Nanos;
 use smallvec::SmallVec;
 
-use super::{Holding, State};
+use super::{Holding, Reply, State};
 use crate::contract_net::bids::Bidders;
 use crate::contract_net::claim_log::Phase;
 use crate::contract_net::packet::{self, Content, Route};
@@ -113,7 +113,7 @@ impl Step<'_> {
                 job: Arc::clone(job),
                 is_new,
             };
-            self.post(job.home, None, job.id, claim.version, content);
+            self.notify(job.home, None, job.id, claim.version, content);
         }
     }
 
@@ -140,7 +140,8 @@ impl Step<'_> {
         let Some(holding) = self.node.held.get_mut(&job).filter(is_its) else {
             return false;
         };
-        holding.lacks_answers = lacks_answers;
+        holding.lacks_answers =
+            lacks_answers || holding.has_met_silence && holding.may_be_refused(self.net);
         let by = self.node.id;
         let closed = JobEvent::Closed {
             auction: AuctionId { job, by, number }.key(),
@@ -163,10 +164,12 @@ impl Step<'_> {
             return self.move_misplaced(job, &bids);
         }
         let choice = self.choose(job, &bids);
-        if let Some(holding) = self.node.held.get_mut(&job.id) {
-            holding.bids = bids;
-            holding.refusals = 0;
-        }
+        let Some(holding) = self.node.held.get_mut(&job.id) else {
+            return;
+        };
+        holding.bids = bids;
+        holding.refusals = 0;
+        let lacks_answers = holding.lacks_answers;
         match choice {
             Ok(workers) => {
                 self.wake_next_probe(job);
@@ -340,7 +343,7 @@ impl Step<'_> {
         // Under the raw transport, a node that has lost its memory never holds the job again.
         let is_recent =
             |at: Nanos| !self.net.is_reliable() || now.saturating_sub(at) <= self.net.lease * 3;
-        if answered.is_some_and(|(took, at)| took && is_recent(at)) {
+        if answered.is_some_and(|(reply, at)| reply == Reply::Taken && is_recent(at)) {
             // It took the job, and has passed it on. Much later, this may be another award with the
             // same version, from a node that has lost its memory. That one is refused.
             let answer = Content::Accepted(claim.in_phase(Phase::Running));
@@ -356,10 +359,14 @@ impl Step<'_> {
             || self.is_barred(&claim)
             || self.comes_too_late(&award.job, &award.workers[0])
         {
-            self.remember_answer(job, from, version, false);
-            return self.post(from, Some(back), job, version, Content::Refused(id));
+            let reply = match answered {
+                Some((silent @ Reply::Silent(_), _)) => silent,
+                _ => Reply::Refused,
+            };
+            self.remember_answer(job, from, version, reply);
+            return self.post(from, Some(back), job, version, reply.refusal(id));
         }
-        self.remember_answer(job, from, version, true);
+        self.remember_answer(job, from, version, Reply::Taken);
         let mut workers = award.workers;
         let own_route = workers[0].route.take().unwrap_or_default();
         for worker in &mut workers {
@@ -418,7 +425,7 @@ impl Step<'_> {
         job: JobId,
         giver: ContainerId,
         version: u32,
-        takes: bool,
+        reply: Reply,
     ) {
         if !self.net.repeats() {
             return;
@@ -432,15 +439,29 @@ impl Step<'_> {
         let award = (job, giver, version);
         self.node
             .answered
-            .insert(self.now, span, award, (takes, self.now));
+            .insert(self.now, span, award, (reply, self.now));
     }
 
     /// A node has no free capacity for a job, or not any more.
     pub fn refused(&mut self, job: JobId, version: u32, node: ContainerId) {
+        self.do_without(job, version, node, Reply::Refused);
+    }
+
+    /// A node has answered no request for capacity, which does not show that it has none.
+    pub fn missed_confirmation(&mut self, job: JobId, version: u32, node: ContainerId) {
+        self.do_without(job, version, node, Reply::Silent(node));
+    }
+
+    /// A job cannot have a node that was chosen for it, for this reason.
+    fn do_without(&mut self, job: JobId, version: u32, node: ContainerId, why: Reply) {
         let is_its = |holding: &&mut Holding| holding.reserved == version;
         let Some(holding) = self.node.held.get_mut(&job).filter(is_its) else {
             return;
         };
+        if why == Reply::Silent(node) {
+            holding.lacks_answers = true;
+            holding.has_met_silence = true;
+        }
         match holding.state {
             State::Awarding => self.try_next(job, node),
             // Once the job ends, a node also refuses a late renewal. It says by itself whether it
@@ -462,8 +483,8 @@ impl Step<'_> {
                 match giver {
                     // Whoever handed it over knows other nodes.
                     Some((giver, back, _)) => {
-                        self.remember_answer(job, giver, version, false);
-                        self.post(giver, Some(back), job, version, Content::Refused(node));
+                        self.remember_answer(job, giver, version, why);
+                        self.post(giver, Some(back), job, version, why.refusal(node));
                         self.fall_back(job, node);
                     }
                     None => self.try_next(job, node),

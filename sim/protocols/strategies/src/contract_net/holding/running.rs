@@ -134,10 +134,16 @@ impl Step<'_> {
         for worker in &holding.workers {
             let Some(since) = worker.since else { continue };
             let waited = now - since;
-            if net.has_had_attempts(since, now) && waited >= persistence {
+            let is_silent = if net.is_reliable() {
+                waited >= patience
+            } else {
+                net.has_had_attempts(since, now) && waited >= persistence
+            };
+            // Only auctions with a deadline tell silence from a lack of capacity.
+            if is_silent && net.deadline.is_some() {
                 return self.missed_confirmation(job, version, worker.node);
             }
-            if net.is_reliable() && waited >= patience || now >= deadline {
+            if is_silent || now >= deadline {
                 return self.refused(job, version, worker.node);
             }
             let route = worker
@@ -467,7 +473,7 @@ impl Step<'_> {
         self.publish(claim.clone());
         let job = &claim.job;
         if let Some(coordinator) = self.coordinator(job).filter(|it| *it != self.node.id) {
-            self.post(
+            self.notify(
                 coordinator,
                 route,
                 job.id,
