@@ -103,7 +103,10 @@ fn why_out_of_reach(briefing: &Briefing, task: RequestId) -> String {
     let problem = &briefing.instance;
     let alone = problem.container.nodes().filter_map(|node| {
         let valued = briefing.task(problem.container.host(node), task)?;
-        Some((node, Route::new(briefing.robot(node)?, [valued])))
+        Some((
+            node,
+            Route::new(briefing.travel(), briefing.robot(node)?, [valued]),
+        ))
     });
     let why = RouteLimits { problem }.why_infeasible(task, alone);
     why.unwrap_or_else(|| reason(Obstacle::OutOfReach).to_owned())

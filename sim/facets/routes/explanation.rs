@@ -199,6 +199,7 @@ impl<'a> TaskExplainer<'a> {
                     self.problem.request.name(late)
                 )
             }
+            Infeasible::NoWay => "it would have no way to this task, or on from it".to_owned(),
             Infeasible::TooLong => "its route would exceed `max_length`".to_owned(),
             Infeasible::Overtime => "its route would end after its shift".to_owned(),
             Infeasible::Capacity => "it has no free capacity".to_owned(),
@@ -281,5 +282,9 @@ impl<'a> TaskExplainer<'a> {
 
 fn without(route: &Route, task: RequestId) -> Route {
     let tasks = route.visits.iter().map(|visit| visit.task);
-    Route::new(route.robot, tasks.filter(|it| it.request != task))
+    Route::new(
+        &route.travel,
+        route.robot,
+        tasks.filter(|it| it.request != task),
+    )
 }

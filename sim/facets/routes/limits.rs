@@ -1,12 +1,13 @@
-//! Says which limit keeps robots from a task even if it is their only one: a shift, a window or a
-//! length. Planned routes and missions share these words.
+//! Says which limit keeps robots from a task even if it is their only one: a shift, a window, a
+//! length or a missing way. Planned routes and missions share these words.
 
 use huddle_problem::model::order::OrderItems;
-use huddle_problem::model::route::{Infeasible, Route, Task};
+use huddle_problem::model::route::{Infeasible, Place, Route, Task};
 use huddle_problem::model::{ContainerId, Credits, Instance, RequestId};
 use huddle_problem::plan::{Nanos, SECOND};
 use huddle_problem::wording::{amount, counted, milliseconds};
 use huddle_scenario::schema::calendar::clock_text;
+use huddle_screen::wording::only_if;
 use itertools::Itertools;
 
 /// Words the limits of the routes of a problem.
@@ -24,6 +25,7 @@ impl RouteLimits<'_> {
         let misses = alone.filter_map(|(node, route)| self.miss(node, &route));
         let by_limit = misses.into_group_map_by(|miss| miss.limit);
         let is_only = by_limit.len() == 1;
+        let is_timed = by_limit.keys().any(|limit| *limit != Limit::Way);
         let reasons = by_limit.into_iter().ordered_by_key(|(limit, _)| *limit);
         let reasons = reasons.filter_map(|(limit, misses)| {
             let robots = counted(misses.len() as u64, "robot");
@@ -36,14 +38,15 @@ impl RouteLimits<'_> {
             } else {
                 ""
             };
+            let example = only_if(limit != Limit::Way, "at best, ") + &nearest.words;
             Some(if is_only {
-                format!("{of_all}{expiry}: at best, {}", nearest.words)
+                format!("{of_all}{expiry}: {example}")
             } else {
-                format!("{robots} {of_some}{expiry}: at best, {}", nearest.words)
+                format!("{robots} {of_some}{expiry}: {example}")
             })
         });
         let reasons = reasons.collect_vec().join("; ");
-        (!reasons.is_empty()).then(|| reasons + &self.times_of(task))
+        (!reasons.is_empty()).then(|| reasons + &only_if(is_timed, self.times_of(task)))
     }
 
     /// What a robot misses on a route with only one task; `None` if nothing.
@@ -54,6 +57,7 @@ impl RouteLimits<'_> {
         let finish = route.finish();
         let after = |time: Nanos, limit: Option<Nanos>| Some((time - limit?) as f64);
         let (limit, excess, words) = match route.check().err()? {
+            Infeasible::NoWay => (Limit::Way, 0.0, missing_way(name, route)),
             Infeasible::Late(_) if visit.task.latest < Some(robot.earliest) => (
                 Limit::ShiftBegins,
                 after(robot.earliest, visit.task.latest)?,
@@ -98,7 +102,7 @@ impl RouteLimits<'_> {
     /// The duration and the window of a task, to follow a reason.
     pub fn times_of(&self, task: RequestId) -> String {
         let node = &self.problem.request.nodes[task.index()];
-        let Ok(task) = Task::read(task, node, Credits::ZERO) else {
+        let Ok(task) = Task::read(self.problem.travel(), task, node, Credits::ZERO) else {
             return String::new();
         };
         let duration = match task.duration {
@@ -148,6 +152,17 @@ impl RouteLimits<'_> {
     }
 }
 
+/// The trip for which there is no way, on the route of a robot with only one task.
+fn missing_way(robot: &str, route: &Route) -> String {
+    let places = route.visits[0].task.places().chain(route.robot.end);
+    let places = [route.robot.place].into_iter().chain(places).collect_vec();
+    let is_missing = |[from, to]: &&[Place; 2]| route.travel.distance(*from, *to).is_infinite();
+    let trip = places.array_windows().find(is_missing);
+    let trip = trip.expect("the route is infinitely long");
+    let [from, to] = trip.map(|place| route.travel.name(place).unwrap_or_default());
+    format!("{robot} has no way from `{from}` to `{to}`")
+}
+
 /// By how much a robot fails to do a task, even without any other.
 struct Miss {
     limit: Limit,
@@ -163,6 +178,7 @@ enum Limit {
     ShiftBegins,
     Window,
     Length,
+    Way,
 }
 
 impl Limit {
@@ -176,6 +192,7 @@ impl Limit {
             ),
             Self::Window => ("no robot can reach it in time", "cannot reach it in time"),
             Self::Length => ("no robot can travel so far", "cannot travel so far"),
+            Self::Way => ("no robot can reach it", "cannot reach it"),
         }
     }
 }

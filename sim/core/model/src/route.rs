@@ -8,19 +8,21 @@
 //!                           = earliest                 ≤ latest
 //! ```
 //!
-//! A robot leaves its place when its shift begins, travels in straight lines at its speed, and starts
-//! each task as soon as it is there and the task's window is open. After the last one, it travels to
-//! its end point, if it has one. A robot that never sets off stays where it is. A task is worth its
+//! A robot leaves its place when its shift begins, travels at its speed, and starts each task as soon
+//! as it is there and the task's window is open. A delivery ends when the robot has driven on to its
+//! destination. After the last task, the robot travels to its end point, if it has one.
+//! A robot that never sets off stays where it is. A task is worth its
 //! credits × discount ^ (seconds from `earliest` to its start): the time-discounted reward of Choi,
 //! Brunet and How, IEEE Transactions on Robotics 25(4), 2009, section IV, with the time windows of
 //! Ponda et al., American Control Conference, 2010.
 //!
+//! - [`Travel`]: how far it is from place to place, in straight lines, on a [`Map`] or by a [`Matrix`].
 //! - [`RouteObjective`] and [`Score`]: which routes are better.
 //! - [`OpenRoute`]: where a task fits best into a route. [`GrowingRoute`]: which of many does.
 //! - [`planner`]: better routes for some [`Bidder`]s, by ruin and recreate.
 //!
 //! ```
-//! use huddle_model::route::{Place, Robot, Route, Task};
+//! use huddle_model::route::{Place, Robot, Route, Task, Travel};
 //! use huddle_model::{Credits, RequestId};
 //!
 //! let robot = Robot {
@@ -30,6 +32,7 @@
 //! let task = Task {
 //!     request: RequestId(0),
 //!     place: Place::flat(6.0, 8.0),
+//!     destination: None,
 //!     earliest: 0,
 //!     latest: None,
 //!     duration: 0,
@@ -38,7 +41,7 @@
 //! };
 //!
 //! // The robot needs 2 s, and each halves the reward.
-//! let route = Route::new(robot, [task]);
+//! let route = Route::new(&Travel::Straight, robot, [task]);
 //! assert_eq!(route.worth().to_f64(), 0.25);
 //! assert_eq!(route.check(), Ok(()));
 //! ```
@@ -52,6 +55,7 @@ pub mod planner;
 mod team;
 #[cfg(test)]
 mod tests;
+mod travel;
 
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
@@ -59,15 +63,16 @@ use serde::{Deserialize, Serialize};
 use crate::time::{Nanos, SECOND};
 use crate::{Credits, Host, RequestId, Tender};
 
-pub use attributes::{AttributeError, ROBOT_ATTRIBUTES, TASK_ATTRIBUTES};
+pub use attributes::{AttributeError, PlaceAttributes, ROBOT_ATTRIBUTES, TASK_ATTRIBUTES};
 pub use bidder::{Bidder, Load};
 pub use growing::GrowingRoute;
 pub use insertion::{Insertion, OpenRoute};
 pub use objective::{RouteObjective, Score};
 pub use team::{Role, Team};
+pub use travel::{Grid, Map, MapBuilder, MapEdge, Matrix, Travel, Trip};
 
 /// The settings that all routes of a problem share.
-#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Debug)]
 pub struct Routes {
     /// What makes routes better.
     pub objective: RouteObjective,
@@ -81,6 +86,8 @@ pub struct Routes {
     /// When routes begin: with the earliest shift. The makespan counts from then, and a robot
     /// without a shift sets off then.
     pub start: Nanos,
+    /// How robots get from place to place.
+    pub travel: Travel,
 }
 
 impl Routes {
@@ -98,6 +105,7 @@ impl Default for Routes {
             max_length: None,
             returns: false,
             start: 0,
+            travel: Travel::Straight,
         }
     }
 }
@@ -120,12 +128,24 @@ pub struct Place {
     pub y: f64,
     /// The attribute `z`, or 0.
     pub z: f64,
+    /// The node of the map, or the row of the matrix, if the point is one.
+    pub node: Option<u32>,
 }
 
 impl Place {
     /// A point at the height 0.
     pub const fn flat(x: f64, y: f64) -> Self {
-        Self { x, y, z: 0.0 }
+        Self::new(x, y, 0.0)
+    }
+
+    /// A point that is no node.
+    pub const fn new(x: f64, y: f64, z: f64) -> Self {
+        Self {
+            x,
+            y,
+            z,
+            node: None,
+        }
     }
 
     /// The point at some share of the straight line to another place.
@@ -134,10 +154,11 @@ impl Place {
             x: self.x + share * (other.x - self.x),
             y: self.y + share * (other.y - self.y),
             z: self.z + share * (other.z - self.z),
+            node: None,
         }
     }
 
-    /// The length of the straight line to another place.
+    /// The length of the straight line to another place. For trips, see [`Travel`].
     #[inline]
     pub fn distance(self, other: Self) -> f64 {
         let x = other.x - self.x;
@@ -152,6 +173,7 @@ impl Place {
             x: pick(one.x, other.x),
             y: pick(one.y, other.y),
             z: pick(one.z, other.z),
+            node: None,
         };
         let mut corners = None;
         for place in places {
@@ -198,7 +220,8 @@ impl Robot {
         }
     }
 
-    /// How long the robot needs for a distance, rounded to whole nanoseconds.
+    /// How long the robot needs for a distance at its speed, rounded to whole nanoseconds. A matrix
+    /// may have [other times](Travel::trip).
     #[inline]
     pub fn travel_time(&self, distance: f64) -> Nanos {
         nanos(distance / self.speed)
@@ -207,8 +230,8 @@ impl Robot {
     /// Whether the robot can travel so far. Rounding errors in a sum of distances do not count.
     #[inline]
     pub fn reaches(&self, length: f64) -> bool {
-        self.max_length
-            .is_none_or(|max_length| length <= max_length * (1.0 + 1e-12))
+        let max_length = self.max_length.map(|it| it * (1.0 + 1e-12));
+        length.is_finite() && max_length.is_none_or(|max_length| length <= max_length)
     }
 
     /// Whether its shift is over before this time.
@@ -228,39 +251,55 @@ impl Robot {
 
     /// The visit of a task after another one, or at the beginning of a route. It may be too late.
     #[inline]
-    pub fn visit(&self, previous: Option<&Visit>, task: Task) -> Visit {
+    pub fn visit(&self, travel: &Travel, previous: Option<&Visit>, task: Task) -> Visit {
         let (from, leaves, travelled) = match previous {
-            Some(visit) => (visit.task.place, visit.ends(), visit.travelled),
+            Some(visit) => (visit.task.last_place(), visit.ends(), visit.travelled),
             None => (self.place, self.earliest, 0.0),
         };
-        let distance = from.distance(task.place);
-        let arrives = leaves.saturating_add(self.travel_time(distance));
+        let approach = travel.trip(from, task.place, self.speed);
+        let arrives = leaves.saturating_add(approach.time);
         let starts = arrives.max(task.earliest);
+        let delivery = self.delivery(travel, &task);
         Visit {
             task,
             arrives,
             starts,
-            travelled: travelled + distance,
+            carries: delivery.time,
+            travelled: travelled + approach.length + delivery.length,
             worth: task.credits.to_f64() * self.discount_after(starts - task.earliest),
         }
     }
 
+    /// The trip from the place of a task to its destination; nothing if it is no delivery.
+    #[inline]
+    pub fn delivery(&self, travel: &Travel, task: &Task) -> Trip {
+        let trip = |to| travel.trip(task.place, to, self.speed);
+        task.destination.map(trip).unwrap_or_default()
+    }
+
+    /// The trip from a place to its end point; nothing if it has none.
+    #[inline]
+    pub fn way_home(&self, travel: &Travel, from: Place) -> Trip {
+        let trip = |end| travel.trip(from, end, self.speed);
+        self.end.map(trip).unwrap_or_default()
+    }
+
     /// The end of a route whose last visit this is.
     #[inline]
-    pub fn finish(&self, last: &Visit) -> Finish {
-        let distance = self.end.map_or(0.0, |end| last.task.place.distance(end));
+    pub fn finish(&self, travel: &Travel, last: &Visit) -> Finish {
+        let way_home = self.way_home(travel, last.task.last_place());
         Finish {
-            length: last.travelled + distance,
-            ends: last.ends().saturating_add(self.travel_time(distance)),
+            length: last.travelled + way_home.length,
+            ends: last.ends().saturating_add(way_home.time),
         }
     }
 
     /// The end of a route without tasks.
-    pub fn finish_without_tasks(&self) -> Finish {
+    pub fn finish_without_tasks(&self, travel: &Travel) -> Finish {
         match self.end {
             Some(end) if self.has_set_off => {
-                let length = self.place.distance(end);
-                let ends = self.earliest.saturating_add(self.travel_time(length));
+                let Trip { length, time } = travel.trip(self.place, end, self.speed);
+                let ends = self.earliest.saturating_add(time);
                 Finish { length, ends }
             }
             _ => Finish::default(),
@@ -290,6 +329,8 @@ pub struct Task {
     pub request: RequestId,
     /// Where it is.
     pub place: Place,
+    /// If it is a delivery, where the robot drives after the `duration`. Only there is it done.
+    pub destination: Option<Place>,
     /// It cannot start before this time.
     pub earliest: Nanos,
     /// It must start by this time, if there is one.
@@ -303,6 +344,17 @@ pub struct Task {
 }
 
 impl Task {
+    /// Where the robot is when the task is done.
+    #[inline]
+    pub fn last_place(&self) -> Place {
+        self.destination.unwrap_or(self.place)
+    }
+
+    /// Its place, and its destination if it has one.
+    pub fn places(&self) -> impl Iterator<Item = Place> + use<> {
+        std::iter::once(self.place).chain(self.destination)
+    }
+
     /// Closes the window before a discount at this rate takes the worth below the reserve.
     fn expire_at(&mut self, reserve: Credits, decay: f64) {
         if decay > 0.0 && reserve > Credits::ZERO {
@@ -323,17 +375,25 @@ pub struct Visit {
     pub arrives: Nanos,
     /// When it starts: on arrival, or when its window opens.
     pub starts: Nanos,
-    /// The length of the route up to here.
+    /// How long the trip of a delivery to its destination takes; otherwise 0.
+    pub carries: Nanos,
+    /// The length of the route until the task is done.
     pub travelled: f64,
     /// Its discounted credits, not yet rounded.
     pub worth: f64,
 }
 
 impl Visit {
-    /// When the robot travels on.
+    /// When the robot leaves the place of the task.
+    #[inline]
+    pub fn leaves(&self) -> Nanos {
+        self.starts.saturating_add(self.task.duration)
+    }
+
+    /// When the task is done, and the robot is free for the next one.
     #[inline]
     pub fn ends(&self) -> Nanos {
-        self.starts.saturating_add(self.task.duration)
+        self.leaves().saturating_add(self.carries)
     }
 
     /// Whether the task starts after its window has closed.
@@ -346,6 +406,8 @@ impl Visit {
 /// The tasks of one robot in the order in which it visits them. A route need not be feasible.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Route {
+    /// How the robot gets from place to place.
+    pub travel: Travel,
     /// Who travels.
     pub robot: Robot,
     /// In the order of time.
@@ -354,21 +416,25 @@ pub struct Route {
 
 impl Route {
     /// Schedules tasks in this order, each as early as possible.
-    pub fn new(robot: Robot, tasks: impl IntoIterator<Item = Task>) -> Self {
+    pub fn new(travel: &Travel, robot: Robot, tasks: impl IntoIterator<Item = Task>) -> Self {
         let tasks = tasks.into_iter();
         let mut visits: Vec<Visit> = Vec::with_capacity(tasks.size_hint().0);
         for task in tasks {
-            visits.push(robot.visit(visits.last(), task));
+            visits.push(robot.visit(travel, visits.last(), task));
         }
-        Self { robot, visits }
+        Self {
+            travel: travel.clone(),
+            robot,
+            visits,
+        }
     }
 
     /// Its length and the time of its end; both are 0 if the robot never sets off.
     #[inline]
     pub fn finish(&self) -> Finish {
         match self.visits.last() {
-            Some(last) => self.robot.finish(last),
-            None => self.robot.finish_without_tasks(),
+            Some(last) => self.robot.finish(&self.travel, last),
+            None => self.robot.finish_without_tasks(&self.travel),
         }
     }
 
@@ -390,17 +456,20 @@ impl Route {
     /// Checks the time windows, the length and the shift.
     ///
     /// # Errors
-    /// [`Infeasible::Late`] for the first task that is late, or else [`Infeasible::TooLong`], or
-    /// else [`Infeasible::Overtime`].
+    /// [`Infeasible::NoWay`], or else [`Infeasible::Late`] for the first task that is late, or else
+    /// [`Infeasible::TooLong`], or else [`Infeasible::Overtime`].
     pub fn check(&self) -> Result<(), Infeasible> {
-        if let Some(visit) = self.visits.iter().find(|visit| visit.is_late()) {
-            return Err(Infeasible::Late(visit.task.request));
-        }
         if self.visits.is_empty() {
             // Even a stranded robot can go without tasks.
             return Ok(());
         }
         let finish = self.finish();
+        if finish.length.is_infinite() {
+            return Err(Infeasible::NoWay);
+        }
+        if let Some(visit) = self.visits.iter().find(|visit| visit.is_late()) {
+            return Err(Infeasible::Late(visit.task.request));
+        }
         if !self.robot.reaches(finish.length) {
             return Err(Infeasible::TooLong);
         }
@@ -426,6 +495,9 @@ pub enum Infeasible {
     /// The node cannot hold all request nodes together.
     #[error("the node has insufficient capacity")]
     Capacity,
+    /// The map or the matrix has no way for one of the trips.
+    #[error("there is no way from one of its places to the next")]
+    NoWay,
     /// This request node would start after its `latest`.
     #[error("a task would start too late")]
     Late(RequestId),
@@ -449,6 +521,12 @@ impl Tender {
         self.routes.as_ref().map_or(0, |routes| routes.start)
     }
 
+    /// How its robots get from place to place.
+    pub fn travel(&self) -> &Travel {
+        let routes = self.routes.as_ref();
+        routes.map_or(&Travel::Straight, |routes| &routes.travel)
+    }
+
     /// A container node as a robot; `None` if the problem has no routes, or the node has no place or
     /// no speed, as a relay need not.
     pub fn robot(&self, node: Host) -> Option<Robot> {
@@ -460,7 +538,7 @@ impl Tender {
     pub fn task(&self, node: Host, request: RequestId) -> Option<Task> {
         let credits = self.base_credits(node, request).ok()?;
         let wanted = &self.request.nodes[request.index()];
-        let mut task = Task::read(request, wanted, credits).ok()?;
+        let mut task = Task::read(self.travel(), request, wanted, credits).ok()?;
         if let Some((reserve, routes)) = wanted.reserve().zip(self.routes.as_ref()) {
             task.expire_at(reserve, routes.decay());
         }
@@ -484,7 +562,7 @@ impl Tender {
         if !self.holds(node, requests.iter().copied()) {
             return Err(Infeasible::Capacity);
         }
-        let route = Route::new(robot, tasks);
+        let route = Route::new(self.travel(), robot, tasks);
         route.check()?;
         Ok(route)
     }

@@ -109,8 +109,14 @@ fn best_bid(
             return Some(credits);
         }
         // No robot gets to a task sooner than on a route of its own.
-        let task = Task::read(request, &problem.request.nodes[request.index()], credits).ok()?;
-        let alone = Route::new(as_bid.robot(host)?, [task]);
+        let task = Task::read(
+            problem.travel(),
+            request,
+            &problem.request.nodes[request.index()],
+            credits,
+        )
+        .ok()?;
+        let alone = Route::new(problem.travel(), as_bid.robot(host)?, [task]);
         alone.check().ok()?;
         Some(alone.worth())
     };

@@ -64,14 +64,25 @@ pub struct Imported {
     pub nested: Vec<(ContainerId, String, Node)>,
     /// The same for edges, by their positions.
     pub nested_of_edges: Vec<(usize, String, Node)>,
-    /// What node-link JSON has under `graph`, of the keys of [`Options::of_graph`].
+    /// What node-link JSON and GraphML say of the graph as a whole, under [`Options::of_graph`].
     pub graph: Option<Node>,
     /// For a table of nodes, where the row of each begins; else empty.
     pub rows: Vec<TextPosition>,
+    /// For a map, where its nodes and edges are written; else empty.
+    pub offsets: Offsets,
     /// For a table, what its columns were taken for.
     pub headings: Headings,
     /// One sentence for each thing that was left out, or is probably not meant.
     pub warnings: Vec<String>,
+}
+
+/// The bytes of a text at which the parts of its graph are written.
+#[derive(Clone, Debug, Default)]
+pub struct Offsets {
+    /// By node.
+    pub nodes: Vec<usize>,
+    /// By edge.
+    pub edges: Vec<usize>,
 }
 
 /// What the columns of a table of nodes or edges were taken for.
@@ -103,11 +114,13 @@ pub struct Options {
     pub keys: Keys,
     /// The keys under which a node or an edge of node-link JSON may have a list or an object.
     pub nested: &'static [&'static str],
-    /// The attributes of the graph as a whole that are read from node-link JSON.
+    /// The attributes of the graph as a whole that are read from node-link JSON and GraphML.
     pub of_graph: &'static [&'static str],
     /// Whether the nodes are those of a request, which has limits of its own. In a table of them,
     /// `vehicle_id` is not the name.
     pub is_request: bool,
+    /// Whether the graph is a map, whose coordinates and lengths are checked afterwards.
+    pub is_map: bool,
     /// How large a container may be.
     pub limits: Limits,
     /// The attributes that the scenario reads by name. Such columns stay as they are written.

@@ -33,6 +33,7 @@ mod specs;
 pub mod spelling;
 pub mod strategy_file;
 pub mod synthetic;
+mod travel;
 pub mod tree;
 pub mod tsplib;
 pub mod writing;

@@ -175,9 +175,11 @@ fn file_names<'n>(node: &'n mut Node, section: &str) -> Vec<&'n mut String> {
                     (section, key.text.as_str()),
                     ("container" | "request" | "workload" | "trace", "file")
                         | ("request", "scores")
+                        | ("routes", "map" | "distances" | "times")
+                        | ("map", "file")
                         | ("credits", "learned")
                 );
-                if !is_file {
+                if !is_file || value.is_nested() {
                     names.extend(file_names(value, &key.text));
                 } else if let Content::Text(name) = &mut value.content {
                     names.push(name);

@@ -26,6 +26,7 @@ impl Area {
             x: self.x.0 + shares[0] * (self.x.1 - self.x.0),
             y: self.y.0 + shares[1] * (self.y.1 - self.y.0),
             z,
+            node: None,
         }
     }
 
@@ -35,6 +36,7 @@ impl Area {
             x: place.x.clamp(self.x.0, self.x.1),
             y: place.y.clamp(self.y.0, self.y.1),
             z,
+            node: None,
         })
     }
 }

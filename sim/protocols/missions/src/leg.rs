@@ -88,7 +88,7 @@ impl Leg {
 
     /// The least difference that coordinates on this leg can show.
     fn resolution(&self) -> f64 {
-        let coordinates = [self.from, self.to].map(|Place { x, y, z }| [x, y, z]);
+        let coordinates = [self.from, self.to].map(|Place { x, y, z, .. }| [x, y, z]);
         let sizes = coordinates.as_flattened().iter().map(|it| it.abs());
         sizes.fold(0.0, f64::max) * f64::EPSILON
     }

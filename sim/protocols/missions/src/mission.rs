@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use fixedbitset::FixedBitSet;
-use huddle_model::route::{Bidder, Load, Place, Robot, Task, Team};
+use huddle_model::route::{Bidder, Load, Place, Robot, Task, Team, Travel};
 use huddle_model::time::Nanos;
 use huddle_model::{ContainerId, Credits, Host, RequestId, RequestNode, Tender, Value};
 use huddle_problem::model::{Instance, LinkId};
@@ -115,8 +115,8 @@ impl Briefing {
         let mut appearances = Vec::new();
         for (id, node) in request.ids().zip(&request.nodes) {
             let appears = Mission::appearance(node).expect("the scenario has been checked");
-            let mut task =
-                Task::read(id, node, Credits::ZERO).expect("the scenario has been checked");
+            let mut task = Task::read(plan.instance.travel(), id, node, Credits::ZERO)
+                .expect("the scenario has been checked");
             task.earliest = task.earliest.max(appears);
             tasks.push(task);
             appearances.push(appears);
@@ -136,6 +136,11 @@ impl Briefing {
             tasks,
             appearances,
         })
+    }
+
+    /// How robots get from place to place.
+    pub fn travel(&self) -> &Travel {
+        self.instance.travel()
     }
 
     /// A node as a robot; `None` if it only relays messages.

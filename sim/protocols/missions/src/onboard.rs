@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use fixedbitset::FixedBitSet;
-use huddle_model::route::{Infeasible, Place, Robot, Route, RouteObjective, Task, Team};
+use huddle_model::route::{Infeasible, Place, Robot, Route, RouteObjective, Task, Team, Travel};
 use huddle_model::time::Nanos;
 use huddle_model::{ContainerId, Credits, Local, LocalLink, RequestId};
 use huddle_problem::plan::faults::Channel;
@@ -195,6 +195,11 @@ impl Onboard {
         self.queued_frames
     }
 
+    /// How far it is from place to place.
+    pub fn travel(&self) -> &Travel {
+        self.briefing.travel()
+    }
+
     /// What makes routes better.
     pub fn objective(&self) -> RouteObjective {
         self.briefing.instance.route_objective()
@@ -336,7 +341,7 @@ impl Onboard {
         if !self.holds(ahead) {
             return Err(Infeasible::Capacity);
         }
-        let route = Route::new(robot, tasks);
+        let route = Route::new(self.travel(), robot, tasks);
         route.check().map(|()| route)
     }
 

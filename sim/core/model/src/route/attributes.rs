@@ -1,16 +1,53 @@
 //! Reads robots and tasks from the attributes of nodes. Times are in seconds there.
 
-use super::{MaxLength, Place, Robot, Routes, Task, nanos};
+use super::{MaxLength, Place, Robot, Routes, Task, Travel, nanos};
 use crate::time::Nanos;
 use crate::{AttributesRef, Credits, RequestId, RequestNode, Value};
 
 /// The attributes of request nodes that routes read.
-pub const TASK_ATTRIBUTES: [&str; 6] = ["x", "y", "z", "earliest", "latest", "duration"];
+pub const TASK_ATTRIBUTES: [&str; 9] = [
+    "x", "y", "z", "to_x", "to_y", "to_z", "earliest", "latest", "duration",
+];
 
 /// The attributes of container nodes that say where and when a route begins and ends.
 pub const ROBOT_ATTRIBUTES: [&str; 8] = [
     "x", "y", "z", "end_x", "end_y", "end_z", "earliest", "latest",
 ];
+
+/// The names of the attributes that give one place of a robot or a task.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct PlaceAttributes {
+    /// Its coordinates.
+    pub axes: [&'static str; 3],
+    /// Its latitude and longitude. A scenario turns these into coordinates.
+    pub degrees: [&'static str; 2],
+    /// The name of its node on a map, or of its row in a matrix. There, a scenario gives one to
+    /// every place.
+    pub name: &'static str,
+}
+
+impl PlaceAttributes {
+    /// Where a task is, or where a robot sets off.
+    pub const OWN: Self = Self {
+        axes: ["x", "y", "z"],
+        degrees: ["latitude", "longitude"],
+        name: "place",
+    };
+
+    /// The end point of a robot.
+    pub const END: Self = Self {
+        axes: ["end_x", "end_y", "end_z"],
+        degrees: ["end_latitude", "end_longitude"],
+        name: "end_place",
+    };
+
+    /// The destination of a delivery.
+    pub const DESTINATION: Self = Self {
+        axes: ["to_x", "to_y", "to_z"],
+        degrees: ["to_latitude", "to_longitude"],
+        name: "to_place",
+    };
+}
 
 /// The latest time in a window or a shift, and the longest duration: 100 years, in seconds.
 const MAX_SECONDS: f64 = 100.0 * 365.25 * 86_400.0;
@@ -32,10 +69,10 @@ pub struct AttributeError {
 }
 
 impl Place {
-    /// The place of a container node, if it has one.
+    /// The coordinates of a container node, if it has them.
     pub fn of(attributes: AttributesRef) -> Option<Self> {
         Reader(|name: &str| attributes.get(name))
-            .place(["x", "y", "z"], 0.0)
+            .point(PlaceAttributes::OWN.axes, 0.0)
             .ok()
     }
 }
@@ -46,14 +83,10 @@ impl Robot {
     /// # Errors
     /// The first attribute that is missing or does not fit.
     pub fn read(routes: &Routes, attributes: AttributesRef) -> Result<Self, AttributeError> {
-        const END: [&str; 3] = ["end_x", "end_y", "end_z"];
         let node = Reader(|name: &str| attributes.get(name));
-        let place = node.place(["x", "y", "z"], 0.0)?;
-        let end = if END.iter().any(|name| node.has(name)) {
-            Some(node.place(END, place.z)?)
-        } else {
-            routes.returns.then_some(place)
-        };
+        let place = node.place(&routes.travel, PlaceAttributes::OWN, 0.0)?;
+        let end = node.second_place(&routes.travel, PlaceAttributes::END, place)?;
+        let end = end.or(routes.returns.then_some(place));
         let max_length = match &routes.max_length {
             Some(MaxLength::Uniform(length)) => Some(*length),
             Some(MaxLength::Attribute(name)) if node.is_limited(name) => {
@@ -80,15 +113,18 @@ impl Task {
     /// # Errors
     /// The first attribute that is missing or does not fit.
     pub fn read(
+        travel: &Travel,
         request: RequestId,
         node: &RequestNode,
         credits: Credits,
     ) -> Result<Self, AttributeError> {
         let threshold = node.threshold();
         let node = Reader(|name: &str| node.attribute(name));
+        let place = node.place(travel, PlaceAttributes::OWN, 0.0)?;
         Ok(Self {
             request,
-            place: node.place(["x", "y", "z"], 0.0)?,
+            place,
+            destination: node.second_place(travel, PlaceAttributes::DESTINATION, place)?,
             earliest: node.time("earliest")?.unwrap_or(0),
             latest: node.deadline()?,
             duration: node.time("duration")?.unwrap_or(0),
@@ -123,8 +159,49 @@ impl<'a, F: Fn(&str) -> Option<&'a Value>> Reader<F> {
         self.time("latest")
     }
 
-    /// The place with the coordinates of these names. Without the last one, it is at `height`.
-    fn place(&self, [x, y, z]: [&str; 3], height: f64) -> Result<Place, AttributeError> {
+    /// The place that these attributes give. Without a third coordinate, it is at `height`.
+    fn place(
+        &self,
+        travel: &Travel,
+        names: PlaceAttributes,
+        height: f64,
+    ) -> Result<Place, AttributeError> {
+        let expected = match travel {
+            Travel::Straight => return self.point(names.axes, height),
+            Travel::Map(_) => "the name of a node of the map, unless coordinates give the place",
+            Travel::Matrix(_) => "the name of a row of the matrix",
+        };
+        let found = self.0(names.name).and_then(|name| travel.find(&name.to_string()));
+        let mut place = found.ok_or_else(|| AttributeError {
+            name: names.name.to_owned(),
+            expected,
+        })?;
+        if matches!(travel, Travel::Matrix(_)) && self.has(names.axes[0]) {
+            // Charts show it there.
+            place = Place {
+                node: place.node,
+                ..self.point(names.axes, height)?
+            };
+        }
+        Ok(place)
+    }
+
+    /// The end point or the destination after a `first` place, if the node has one.
+    fn second_place(
+        &self,
+        travel: &Travel,
+        names: PlaceAttributes,
+        first: Place,
+    ) -> Result<Option<Place>, AttributeError> {
+        let is_named = !travel.is_euclidean() && self.has(names.name);
+        if !is_named && !names.axes.iter().any(|name| self.has(name)) {
+            return Ok(None);
+        }
+        self.place(travel, names, first.z).map(Some)
+    }
+
+    /// The point with the coordinates of these names. Without the last one, it is at `height`.
+    fn point(&self, [x, y, z]: [&str; 3], height: f64) -> Result<Place, AttributeError> {
         let coordinate = |name| {
             self.number(name, "a number from -1e100 to 1e100", |it| {
                 it.abs() <= MAX_COORDINATE
@@ -134,6 +211,7 @@ impl<'a, F: Fn(&str) -> Option<&'a Value>> Reader<F> {
             x: coordinate(x)?,
             y: coordinate(y)?,
             z: if self.has(z) { coordinate(z)? } else { height },
+            node: None,
         })
     }
 

@@ -5,12 +5,14 @@
 //! tasks on the route. So each task keeps an upper bound on its bid, which is brought up to date in
 //! constant time, and only those with the highest bounds are tried again (lazy evaluation, after
 //! M. Minoux, "Accelerated greedy algorithms for maximizing submodular set functions", 1978).
+//! A [shortcut](super::Travel::has_shortcuts) can make any position better, so it voids all bounds.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
 use super::insertion::Prospect;
 use super::{Insertion, OpenRoute, Score, Task};
+use crate::time::Nanos;
 use crate::{Credits, RequestId};
 
 /// A route, and tasks that may be added to it.
@@ -41,7 +43,7 @@ impl GrowingRoute {
             Score::MAX
         };
         let candidate = |task| Candidate {
-            prospect: Prospect::new(&robot, task),
+            prospect: Prospect::new(route.route(), task),
             inside,
         };
         let candidates: Vec<_> = tasks.into_iter().map(candidate).collect();
@@ -122,15 +124,31 @@ impl GrowingRoute {
         route.best_among(prospect, last..last + 1, *inside).or(best)
     }
 
+    /// When the robot comes to the visit at a position, or to the end of the route.
+    fn arrival_at(&self, position: usize) -> Nanos {
+        let visit = self.route.route().visits.get(position);
+        visit.map_or(self.route.finish().ends, |visit| visit.arrives)
+    }
+
     /// Puts a task at a position, at which it must fit and gain something.
     pub fn insert(&mut self, task: Task, position: usize) {
         self.retain(|request| request != task.request);
         let before = self.route.score();
+        let length = self.route.finish().length;
+        let arrival = self.arrival_at(position);
         self.route.insert(position, task);
         let after = self.route.score();
 
         let route = self.route.route();
         self.may_wait |= task.earliest > route.robot.earliest;
+        let is_shortcut = route.travel.has_shortcuts()
+            && (self.route.finish().length < length || self.arrival_at(position + 1) < arrival);
+        if is_shortcut || self.route.gains_by_shortcuts() {
+            for candidate in &mut self.candidates {
+                candidate.inside = Score::MAX;
+            }
+            return;
+        }
         let mut loss = Credits::ZERO;
         let mut delay = 0;
         if !self.may_wait {

@@ -9,10 +9,13 @@
 //!
 //! Most positions of a long route are hopeless for a given task. An upper bound that needs no
 //! exponential function rules them out first.
+//!
+//! Both rest on the triangle inequality. Where a task can be a [shortcut](Travel::has_shortcuts),
+//! there is no bound, and the visits that it brings forward are scheduled anew.
 
 use std::ops::Range;
 
-use super::{Finish, Place, Robot, Route, RouteObjective, Score, Task, Visit};
+use super::{Finish, Place, Robot, Route, RouteObjective, Score, Task, Travel, Visit};
 use crate::Credits;
 use crate::time::{Nanos, SECOND};
 
@@ -39,6 +42,8 @@ pub struct OpenRoute {
     pace: f64,
     /// One for each position at which a task can be inserted.
     legs: Vec<Leg>,
+    /// Whether each leg begins where the one before it ends, and is as long backwards.
+    is_reversible: bool,
 }
 
 /// The journey to a visit, or from the last one to the end of the route.
@@ -73,17 +78,21 @@ pub(super) struct Prospect {
     pub task: Task,
     /// What it would be worth at time 0 if its discount ran backwards from `earliest`, too.
     worth_at_zero: f64,
+    /// The length of its delivery.
+    carried: f64,
 }
 
 impl Prospect {
-    pub fn new(robot: &Robot, task: Task) -> Self {
+    #[inline]
+    pub fn new(route: &Route, task: Task) -> Self {
         let worth_at_zero = match task.earliest {
             0 => task.credits.to_f64(),
-            earliest => task.credits.to_f64() / robot.discount_after(earliest),
+            earliest => task.credits.to_f64() / route.robot.discount_after(earliest),
         };
         Self {
             task,
             worth_at_zero,
+            carried: route.travel.carried(&task),
         }
     }
 }
@@ -92,15 +101,17 @@ impl OpenRoute {
     /// The route of a robot through these tasks, in this order.
     pub fn new(
         objective: RouteObjective,
+        travel: &Travel,
         robot: Robot,
         tasks: impl IntoIterator<Item = Task>,
     ) -> Self {
         let mut open = Self {
             objective,
-            route: Route::new(robot, tasks),
+            route: Route::new(travel, robot, tasks),
             finish: Finish::default(),
             pace: SECOND as f64 / robot.speed,
             legs: Vec::new(),
+            is_reversible: travel.is_euclidean(),
         };
         open.prepare(0);
         open
@@ -127,12 +138,25 @@ impl OpenRoute {
         self.objective == RouteObjective::Reward && self.route.robot.decay > 0.0
     }
 
+    /// Whether a task can add more than it is worth, by bringing others forward.
+    #[inline]
+    pub(super) fn gains_by_shortcuts(&self) -> bool {
+        self.route.travel.has_shortcuts() && self.is_discounted()
+    }
+
     /// Puts a task at a position.
     pub fn insert(&mut self, position: usize, task: Task) {
-        let Route { robot, visits } = &mut self.route;
-        visits.insert(position, robot.visit(visits[..position].last(), task));
+        let Route {
+            travel,
+            robot,
+            visits,
+        } = &mut self.route;
+        visits.insert(
+            position,
+            robot.visit(travel, visits[..position].last(), task),
+        );
         for later in position + 1..visits.len() {
-            visits[later] = robot.visit(Some(&visits[later - 1]), visits[later].task);
+            visits[later] = robot.visit(travel, Some(&visits[later - 1]), visits[later].task);
         }
         self.prepare(position);
     }
@@ -141,18 +165,24 @@ impl OpenRoute {
     fn prepare(&mut self, changed: usize) {
         self.finish = self.route.finish();
         let is_discounted = self.is_discounted();
-        let Route { robot, visits } = &self.route;
+        let Route {
+            travel,
+            robot,
+            visits,
+        } = &self.route;
+        let mut tasks = visits[changed..].iter().map(|visit| &visit.task);
+        self.is_reversible &= tasks.all(|task| task.destination.is_none());
         self.legs.truncate(changed);
         self.legs.reserve(visits.len() + 1 - changed);
         for position in changed..=visits.len() {
             let (from, leaves) = match visits[..position].last() {
-                Some(visit) => (visit.task.place, visit.ends()),
+                Some(visit) => (visit.task.last_place(), visit.ends()),
                 None => (robot.place, robot.earliest),
             };
             // A robot that never sets off does not travel to its end point.
             let to = destination(&self.route, position);
             let length = match to {
-                Some(to) if !visits.is_empty() || robot.has_set_off => from.distance(to),
+                Some(to) if !visits.is_empty() || robot.has_set_off => travel.distance(from, to),
                 _ => 0.0,
             };
             let discount = if is_discounted {
@@ -194,7 +224,7 @@ impl OpenRoute {
     /// The feasible insertion with the highest bid, if that is above `floor`; of equal ones, the
     /// earliest.
     pub fn best_insertion(&self, task: Task, floor: Score) -> Option<Insertion> {
-        let prospect = Prospect::new(&self.route.robot, task);
+        let prospect = Prospect::new(&self.route, task);
         self.best_among(&prospect, 0..self.legs.len(), floor)
     }
 
@@ -208,11 +238,16 @@ impl OpenRoute {
         let task = &prospect.task;
         let mut best = None;
         let mut max_detour = self.max_detour(task, floor);
-        let mut onward = self.legs[positions.start].from.distance(task.place);
+        let is_reversible = self.is_reversible && task.destination.is_none();
+        let mut onward = self.there(task, positions.start);
         for position in positions {
-            let there = onward;
+            let there = if is_reversible {
+                onward
+            } else {
+                self.there(task, position)
+            };
             onward = self.onward(task, position);
-            let detour = there + onward - self.legs[position].length;
+            let detour = there + prospect.carried + onward - self.legs[position].length;
             if detour > max_detour
                 || self.bound_of(prospect, position, there, detour, floor) <= floor
             {
@@ -229,10 +264,18 @@ impl OpenRoute {
         best
     }
 
+    /// The distance to a task from where the leg at a position begins.
+    #[inline]
+    fn there(&self, task: &Task, position: usize) -> f64 {
+        let from = self.legs[position].from;
+        self.route.travel.distance(from, task.place)
+    }
+
     /// The distance from a task to where the leg at a position leads.
     #[inline]
     fn onward(&self, task: &Task, position: usize) -> f64 {
-        destination(&self.route, position).map_or(0.0, |to| task.place.distance(to))
+        let distance = |to| self.route.travel.distance(task.last_place(), to);
+        destination(&self.route, position).map_or(0.0, distance)
     }
 
     /// A longer detour is infeasible, or gives no bid above `floor`.
@@ -242,6 +285,8 @@ impl OpenRoute {
         let max_length = robot.max_length.unwrap_or(f64::INFINITY);
         let spare = max_length * (1.0 + 1e-11) - self.finish.length;
         let only_detour_counts = match self.objective {
+            // A shortcut adds to the worth of later tasks.
+            RouteObjective::Reward if self.gains_by_shortcuts() => false,
             RouteObjective::Reward => task.credits - task.threshold <= floor.credits,
             RouteObjective::Distance => Credits::ONE <= floor.credits,
             RouteObjective::Makespan => false,
@@ -258,8 +303,8 @@ impl OpenRoute {
     pub(super) fn bound(&self, prospect: &Prospect, position: usize, floor: Score) -> Score {
         let task = &prospect.task;
         let leg = &self.legs[position];
-        let there = leg.from.distance(task.place);
-        let detour = there + self.onward(task, position) - leg.length;
+        let there = self.there(task, position);
+        let detour = there + prospect.carried + self.onward(task, position) - leg.length;
         if detour > self.max_detour(task, floor) {
             return floor;
         }
@@ -277,6 +322,10 @@ impl OpenRoute {
         floor: Score,
     ) -> Score {
         let task = &prospect.task;
+        if self.route.travel.has_shortcuts() {
+            let bid = self.bid_at(task, position, detour);
+            return bid.map_or(floor, |bid| bid.max(floor));
+        }
         let leg = &self.legs[position];
         let journey = there * self.pace - ROUNDING;
         let delay = detour * self.pace + task.duration as f64 - ROUNDING;
@@ -320,14 +369,24 @@ impl OpenRoute {
 
     /// The bid for a task at a position; `None` if the route is then infeasible.
     fn bid_at(&self, task: &Task, position: usize, detour: f64) -> Option<Score> {
-        let Route { robot, visits } = &self.route;
-        let visit = robot.visit(visits[..position].last(), *task);
+        let Route {
+            travel,
+            robot,
+            visits,
+        } = &self.route;
+        let visit = robot.visit(travel, visits[..position].last(), *task);
         let mut gain = visit.worth;
         let ends = match visits.get(position) {
-            None => robot.finish(&visit).ends,
+            None if travel.has_shortcuts() => return self.bid_by_rescheduling(visit, position),
+            None => robot.finish(travel, &visit).ends,
             Some(next) => {
                 let ahead = &self.legs[position].ahead;
-                let delay = delay_of(next, robot, &visit);
+                let onward = travel.trip(task.last_place(), next.task.place, robot.speed);
+                let arrives = visit.ends().saturating_add(onward.time);
+                if travel.has_shortcuts() && arrives < next.arrives {
+                    return self.bid_by_rescheduling(visit, position);
+                }
+                let delay = arrives.saturating_sub(next.arrives);
                 if delay > ahead.slack {
                     return None;
                 }
@@ -348,9 +407,38 @@ impl OpenRoute {
         Some(self.objective.score_of(1, gain, added))
     }
 
+    /// The bid for a visit at a position, from the new times of all visits behind it.
+    #[cold]
+    fn bid_by_rescheduling(&self, inserted: Visit, position: usize) -> Option<Score> {
+        let Route {
+            travel,
+            robot,
+            visits,
+        } = &self.route;
+        let mut gain = inserted.worth;
+        let mut last = inserted;
+        for before in &visits[position..] {
+            if last.is_late() {
+                return None;
+            }
+            last = robot.visit(travel, Some(&last), before.task);
+            gain += last.worth - before.worth;
+        }
+        let finish = robot.finish(travel, &last);
+        if last.is_late() || !robot.allows(finish) {
+            return None;
+        }
+        let added = Finish {
+            length: finish.length - self.finish.length,
+            ..finish
+        };
+        let gain = Credits::rounded(gain) - inserted.task.threshold;
+        Some(self.objective.score_of(1, gain, added))
+    }
+
     /// What the visits from a position on lose if the robot arrives there so much later.
     fn loss(&self, mut position: usize, mut delay: Nanos) -> f64 {
-        let Route { robot, visits } = &self.route;
+        let Route { robot, visits, .. } = &self.route;
         let mut loss = 0.0;
         while self.is_discounted() && position < visits.len() {
             let ahead = &self.legs[position].ahead;
@@ -372,11 +460,4 @@ fn destination(route: &Route, position: usize) -> Option<Place> {
         Some(visit) => Some(visit.task.place),
         None => route.robot.end,
     }
-}
-
-/// How much later a robot arrives at a visit if it comes from an inserted one.
-fn delay_of(next: &Visit, robot: &Robot, inserted: &Visit) -> Nanos {
-    let onward = inserted.task.place.distance(next.task.place);
-    let arrives = inserted.ends().saturating_add(robot.travel_time(onward));
-    arrives.saturating_sub(next.arrives)
 }

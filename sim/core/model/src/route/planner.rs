@@ -15,12 +15,13 @@
 //!
 //! ```
 //! use huddle_model::route::planner::{Search, improve};
-//! # use huddle_model::route::{Bidder, Place, Robot, RouteObjective, Task};
+//! # use huddle_model::route::{Bidder, Place, Robot, RouteObjective, Task, Travel};
 //! # use huddle_model::{Credits, RequestId};
 //!
 //! let task = |(request, x)| Task {
 //!     request: RequestId(request),
 //!     place: Place::flat(x, 0.0),
+//!     destination: None,
 //!     earliest: 0,
 //!     latest: None,
 //!     duration: 0,
@@ -32,7 +33,8 @@
 //!
 //! // The first robot has both tasks, although the second one is next to one of them.
 //! let search = Search::new(RouteObjective::Distance, 100, 0);
-//! let better = improve(&[robot(0.0), robot(100.0)], &[vec![0, 1], vec![]], search, || true);
+//! let robots = [robot(0.0), robot(100.0)];
+//! let better = improve(&Travel::Straight, &robots, &[vec![0, 1], vec![]], search, || true);
 //! assert_eq!(better, Some(vec![vec![0], vec![1]]));
 //! ```
 
@@ -42,7 +44,7 @@ mod plan;
 
 use std::iter::repeat_n;
 
-use super::{Bidder, RouteObjective, Score};
+use super::{Bidder, RouteObjective, Score, Travel};
 use crate::random::{combine, unit};
 use crate::time::Nanos;
 use moves::Moves;
@@ -100,14 +102,15 @@ impl Search {
 /// # Panics
 /// When a route has a task that its robot does not bid on.
 pub fn improve(
+    travel: &Travel,
     bidders: &[Bidder],
     routes: &[Vec<usize>],
     search: Search,
     mut may_go_on: impl FnMut() -> bool,
 ) -> Option<Vec<Vec<usize>>> {
-    let mut plan = Plan::new(search.objective, bidders, routes);
+    let mut plan = Plan::new(search.objective, travel, bidders, routes);
     let given = score(&plan, search);
-    let mut moves = Moves::new(bidders, search.seed);
+    let mut moves = Moves::new(travel, bidders, search.seed);
     moves.fill(&mut plan);
     plan.keep();
 
@@ -137,7 +140,7 @@ pub fn improve(
     }
 
     // A step tries only the tasks near the ruin.
-    let mut plan = Plan::new(search.objective, bidders, &best);
+    let mut plan = Plan::new(search.objective, travel, bidders, &best);
     moves.fill(&mut plan);
     (score(&plan, search) > given).then(|| plan.routes())
 }

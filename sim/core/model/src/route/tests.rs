@@ -12,6 +12,7 @@ fn task(request: u32, x: f64, earliest: u64, latest: u64, duration: u64) -> Task
     Task {
         request: RequestId(request),
         place: Place::flat(x, 0.0),
+        destination: None,
         earliest: earliest * SECOND,
         latest: Some(latest * SECOND),
         duration: duration * SECOND,
@@ -22,7 +23,11 @@ fn task(request: u32, x: f64, earliest: u64, latest: u64, duration: u64) -> Task
 
 #[test]
 fn a_robot_waits_for_a_window_and_the_discount_runs_from_its_opening() {
-    let route = Route::new(ROBOT, [task(0, 10.0, 3, 9, 2), task(1, 30.0, 5, 9, 0)]);
+    let route = Route::new(
+        &Travel::Straight,
+        ROBOT,
+        [task(0, 10.0, 3, 9, 2), task(1, 30.0, 5, 9, 0)],
+    );
     let times: Vec<_> = route
         .visits
         .iter()
@@ -36,9 +41,12 @@ fn a_robot_waits_for_a_window_and_the_discount_runs_from_its_opening() {
 #[test]
 fn a_task_may_start_at_the_very_end_of_its_window_and_end_after_it() {
     let first = task(0, 10.0, 0, 1, 5);
-    assert_eq!(Route::new(ROBOT, [first]).check(), Ok(()));
     assert_eq!(
-        Route::new(ROBOT, [first, task(1, 20.0, 0, 6, 0)]).check(),
+        Route::new(&Travel::Straight, ROBOT, [first]).check(),
+        Ok(())
+    );
+    assert_eq!(
+        Route::new(&Travel::Straight, ROBOT, [first, task(1, 20.0, 0, 6, 0)]).check(),
         Err(Infeasible::Late(RequestId(1)))
     );
 }
@@ -52,7 +60,7 @@ fn a_route_may_be_exactly_as_long_as_its_maximum() {
             max_length: Some(max_length),
             ..ROBOT
         };
-        Route::new(robot, tasks).check()
+        Route::new(&Travel::Straight, robot, tasks).check()
     };
     assert_eq!(check(0.9), Ok(()));
     assert_eq!(check(0.899_999), Err(Infeasible::TooLong));
@@ -64,7 +72,11 @@ fn a_journey_that_outlasts_the_clock_is_worth_nothing() {
         speed: 1e-300,
         ..ROBOT
     };
-    let route = Route::new(robot, [task(0, 1e9, 0, 9, 9), task(1, -1e9, 0, 9, 9)]);
+    let route = Route::new(
+        &Travel::Straight,
+        robot,
+        [task(0, 1e9, 0, 9, 9), task(1, -1e9, 0, 9, 9)],
+    );
     assert_eq!(route.worth(), Credits::ZERO);
     assert_eq!(route.check(), Err(Infeasible::Late(RequestId(0))));
 }
@@ -73,16 +85,12 @@ fn a_journey_that_outlasts_the_clock_is_worth_nothing() {
 fn the_journey_to_the_end_point_counts_towards_the_length_and_the_shift() {
     let route = |latest, tasks: &[Task]| {
         let robot = Robot {
-            end: Some(Place {
-                x: 10.0,
-                y: 0.0,
-                z: 30.0,
-            }),
+            end: Some(Place::new(10.0, 0.0, 30.0)),
             earliest: 2 * SECOND,
             latest: Some(latest * SECOND),
             ..ROBOT
         };
-        Route::new(robot, tasks.iter().copied())
+        Route::new(&Travel::Straight, robot, tasks.iter().copied())
     };
     let tasks = [task(0, 50.0, 0, 9, 1)];
     let finish = Finish {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use huddle_model::route::{Finish, Infeasible, Route, Score, Task};
+use huddle_model::route::{Finish, Infeasible, PlaceAttributes, Route, Score, Task, Travel};
 use huddle_model::time::{Nanos, SECOND};
 
 use super::{ContainerId, Credits, Instance, RequestId, Stitching, Violation};
@@ -32,6 +32,30 @@ impl Addition {
 }
 
 impl Instance {
+    /// Whether all places of robots and tasks have coordinates. Those in a matrix need none, and
+    /// neither do the nodes of a map.
+    pub fn has_coordinates(&self) -> bool {
+        let is_located = |names: PlaceAttributes, has: &dyn Fn(&str) -> bool| {
+            !has(names.name) || has(names.axes[0])
+        };
+        match self.travel() {
+            Travel::Straight => true,
+            Travel::Map(map) => map.has_coordinates(),
+            Travel::Matrix(_) => {
+                let robots = self.container.nodes().all(|node| {
+                    let has = |name: &str| self.container.attribute(node, name).is_some();
+                    is_located(PlaceAttributes::OWN, &has) && is_located(PlaceAttributes::END, &has)
+                });
+                let tasks = self.request.nodes.iter().all(|task| {
+                    let has = |name: &str| task.attribute(name).is_some();
+                    is_located(PlaceAttributes::OWN, &has)
+                        && is_located(PlaceAttributes::DESTINATION, &has)
+                });
+                robots && tasks
+            }
+        }
+    }
+
     /// The score of the routes of a stitching.
     pub fn route_score(&self, stitching: &Stitching) -> Score {
         let routes = self.scheduled(stitching).into_iter();
@@ -44,7 +68,8 @@ impl Instance {
     /// whole route anew, so it can judge strategies.
     ///
     /// # Errors
-    /// Why the task fits nowhere. If positions fail for different reasons, a window is named last.
+    /// Why the task fits nowhere. If positions fail for different reasons, a window is named after
+    /// all others but a missing way.
     pub fn best_addition(
         &self,
         robot: ContainerId,
@@ -64,13 +89,15 @@ impl Instance {
         // Unlike the tasks of a schedule, these expire at their reserves.
         let bid_on = |task: Task| self.tender.task(host, task.request).unwrap_or(task);
         let on_route: Vec<_> = before.visits.iter().map(|it| bid_on(it.task)).collect();
-        let mut best: Result<Addition, Infeasible> = Err(Infeasible::Late(task));
+        let mut best: Result<Addition, Infeasible> = Err(Infeasible::NoWay);
         for position in 0..=before.visits.len() {
             let mut tasks = on_route.clone();
             tasks.insert(position, added);
-            let after = Route::new(before.robot, tasks);
+            let after = Route::new(self.travel(), before.robot, tasks);
             if let Err(reason) = after.check() {
-                if matches!(best, Err(Infeasible::Late(_))) {
+                if best == Err(Infeasible::NoWay)
+                    || matches!(best, Err(Infeasible::Late(_))) && reason != Infeasible::NoWay
+                {
                     best = Err(reason);
                 }
                 continue;
@@ -114,10 +141,16 @@ impl Instance {
         let host = self.container.host(node);
         let task = |request: &RequestId| {
             let credits = self.value(node, *request).ok()?;
-            Task::read(*request, &self.request.nodes[request.index()], credits).ok()
+            Task::read(
+                self.travel(),
+                *request,
+                &self.request.nodes[request.index()],
+                credits,
+            )
+            .ok()
         };
         let tasks = requests.iter().filter_map(task);
-        Some(Route::new(self.tender.robot(host)?, tasks))
+        Some(Route::new(self.travel(), self.tender.robot(host)?, tasks))
     }
 
     /// What a route adds to the welfare: its worth, less the reserves of its tasks.
@@ -155,6 +188,11 @@ impl Instance {
                 );
                 continue;
             };
+            if route.check() == Err(Infeasible::NoWay) {
+                let message = format!("there is no way for one of the trips of {name}");
+                report("routes", requests.clone(), message);
+                continue;
+            }
             for visit in route.visits.iter().filter(|visit| visit.is_late()) {
                 let starts = seconds(visit.starts);
                 let latest = seconds(visit.task.latest.unwrap_or_default());

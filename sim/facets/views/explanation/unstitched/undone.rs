@@ -60,7 +60,14 @@ impl Unstitched<'_> {
         let alone = robots.iter().filter_map(|&node| {
             let host = self.problem.container.host(node);
             let robot = self.problem.robot(host)?;
-            Some((node, Route::new(robot, [self.problem.task(host, task)?])))
+            Some((
+                node,
+                Route::new(
+                    self.problem.travel(),
+                    robot,
+                    [self.problem.task(host, task)?],
+                ),
+            ))
         });
         let why = self.limits().why_infeasible(task, alone);
         why.unwrap_or_else(|| "no node that bids on it is a robot".to_owned())
@@ -84,6 +91,7 @@ impl Unstitched<'_> {
             Err(Infeasible::TooLong) => Insertion::TooLong,
             Err(Infeasible::Overtime) => Insertion::Overtime,
             Err(Infeasible::Capacity) => Insertion::Full,
+            Err(Infeasible::NoWay) => Insertion::NoWay,
             Err(_) => Insertion::InvalidRoute,
         }
     }
@@ -93,6 +101,7 @@ impl Unstitched<'_> {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Insertion {
     InvalidRoute,
+    NoWay,
     Full,
     Late,
     TooLong,
@@ -106,6 +115,7 @@ impl Insertion {
     fn words(self) -> &'static str {
         match self {
             Self::InvalidRoute => "with an invalid route",
+            Self::NoWay => "would have no way to it or from it",
             Self::Full => "with no free capacity",
             Self::Late => "would be late for a task",
             Self::TooLong => "would exceed `max_length`",

@@ -10,7 +10,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::position::{self, POSITION};
 use super::scanner::locator;
-use super::{Headings, Imported, Options, ParseError};
+use super::{Headings, Imported, Offsets, Options, ParseError};
 use crate::generate::Limits;
 use crate::schema::request;
 use crate::tree::MAX_NAME;
@@ -55,6 +55,10 @@ pub(super) struct Draft {
     pub nested_of_edges: Vec<(usize, String, crate::tree::Node)>,
     /// The attributes of the graph as a whole.
     pub graph: Option<crate::tree::Node>,
+    /// Those of them that are read.
+    pub of_graph: &'static [&'static str],
+    /// `None` unless the graph is a map.
+    offsets: Option<Offsets>,
     /// For a table of nodes, the byte at which the row of each begins.
     pub rows: Vec<usize>,
     /// For a table, what its columns are taken for.
@@ -94,6 +98,8 @@ impl Draft {
             nested: Vec::new(),
             nested_of_edges: Vec::new(),
             graph: None,
+            of_graph: &[],
+            offsets: None,
             rows: Vec::new(),
             headings: Headings::default(),
             builder: ContainerBuilder::default(),
@@ -113,7 +119,11 @@ impl Draft {
     /// An empty draft with the limits of a container, or of a request.
     pub fn of(options: &Options) -> Self {
         if !options.is_request {
-            return Self::new(options.directed, options.limits, MAX_VALUES);
+            return Self {
+                of_graph: options.of_graph,
+                offsets: options.is_map.then(Offsets::default),
+                ..Self::new(options.directed, options.limits, MAX_VALUES)
+            };
         }
         let limits = Limits {
             nodes: request::MAX_REQUEST_NODES as u64,
@@ -159,6 +169,9 @@ impl Draft {
         self.check_nodes(self.builder.len() + 1, at)?;
         let node = self.builder.node(name);
         self.nodes.insert(name.into(), node);
+        if let Some(offsets) = &mut self.offsets {
+            offsets.nodes.push(self.offset + at);
+        }
         Ok(node)
     }
 
@@ -218,6 +231,10 @@ impl Draft {
         if owner == "node" && !word.starts_with('-') {
             return Some(self.text(Value::UNLIMITED));
         }
+        if self.offsets.is_some() && attribute == crate::travel::graph::LENGTH {
+            // Without it, the edge would get the distance of its ends.
+            return Some(self.text(word));
+        }
         self.leave_out(format!("an infinite value of `{attribute}`"));
         None
     }
@@ -238,6 +255,9 @@ impl Draft {
         let said = said.and_then(|(name, value)| direction(&name, &value));
         let directed = directed.or(said).unwrap_or(self.directed);
         self.other_values += attributes.len();
+        if let Some(offsets) = &mut self.offsets {
+            offsets.edges.push(self.offset + at);
+        }
         self.builder.edge(Edge {
             from,
             to,
@@ -316,6 +336,7 @@ impl Draft {
             nested,
             nested_of_edges,
             graph,
+            offsets,
             rows,
             headings,
             builder,
@@ -370,6 +391,7 @@ impl Draft {
                 nested_of_edges,
                 graph,
                 rows: positions(text, rows),
+                offsets: offsets.unwrap_or_default(),
                 headings,
                 warnings,
             })

@@ -13,7 +13,7 @@
 //! in it have its id as their attribute `group` and its label as `group_label`, unless they have
 //! their own. The group itself is a node only where an edge ends at it.
 //!
-//! Attributes of the graph itself, ports, namespaces and an edge's own `id` are ignored. Hyperedges
+//! Attributes of the graph itself are read only where they are asked for. Ports, namespaces and an edge's own `id` are ignored. Hyperedges
 //! are refused.
 //!
 //! The document is read in [`pieces`], three times: for its keys, its nodes, and all the rest.
@@ -31,6 +31,7 @@ use super::draft::{MAX_KEYS, too_many_keys};
 use super::elements::{ENDS, Element, IdKeys, Property, RawValue};
 use super::untyped::{self, ValueError};
 use super::{Draft, ParseError};
+use crate::tree::{self, Content};
 use pieces::{Piece, Pieces};
 
 /// The size of the pieces, in bytes.
@@ -52,6 +53,7 @@ pub(super) fn read_in_pieces(text: &str, size: usize, draft: &mut Draft) -> Resu
     let mut edge_positions = 0..;
     pieces.read_each(draft, |piece, draft| {
         let graph = graph_of(piece)?;
+        keys.read_of_graph(graph, draft);
         for (xml, (position, id)) in in_all_graphs(graph, "node").zip(&mut ids) {
             if let Some(id) = id {
                 let attributes = node_attributes(xml, position, &keys, draft);
@@ -367,6 +369,22 @@ impl Keys {
             _ => draft.refuse(at, &field, format!("duplicate key id `{id}`")),
         }
         Ok(())
+    }
+
+    /// Adds those attributes of a graph to the draft that it asks for, as text.
+    fn read_of_graph(&self, graph: Node, draft: &mut Draft) {
+        if draft.of_graph.is_empty() {
+            return;
+        }
+        let entry = |data: Node| {
+            let key = self.by_id.get(value_of(data, "key")?)?.first()?;
+            let name = draft.of_graph.iter().find(|name| **name == key.name)?;
+            Some((*name, tree::Node::new(Content::Text(text_of(data)))))
+        };
+        let entries: Vec<_> = children(graph, "data").filter_map(entry).collect();
+        if !entries.is_empty() {
+            draft.graph = Some(tree::Node::map(entries));
+        }
     }
 
     /// The attributes of a node or an edge, defaults included.

@@ -176,11 +176,15 @@ pub fn read(at: &Cursor, run_seed: u64, nodes_move: bool) -> Option<BuiltContain
         );
     }
     let mut projection = None;
+    let mut locator = None;
     if at.document().has("routes") {
         super::routes::clock::Clock::of(at).convert_shifts(&mut builder);
         super::routes::fleet::fill_capacities(at, &mut builder);
         super::routes::fleet::convert_max_length(at, &mut builder);
-        projection = super::routes::places::place_robots(at, &mut builder);
+        if super::routes::travel::is_given(at) {
+            locator = Some(super::routes::travel::read(at, &mut builder)?);
+        }
+        projection = super::routes::places::place_robots(at, locator.as_ref(), &mut builder)?;
     }
     let given_edges = builder.edges().len();
     let default_links = links::add_default(at, &mut builder, own_seed);
@@ -227,6 +231,7 @@ pub fn read(at: &Cursor, run_seed: u64, nodes_move: bool) -> Option<BuiltContain
         range,
         default_links,
         projection,
+        locator,
         ..container.into()
     })
 }
@@ -357,7 +362,7 @@ fn link_within_range(
             let [x, y] = points[node.index()];
             let z = Container::attribute(builder, node, "z").and_then(Value::number);
             let z = z.unwrap_or(0.0);
-            Place { x, y, z }
+            Place::new(x, y, z)
         };
         if has_heights && place(from).distance(place(to)) > range {
             continue;

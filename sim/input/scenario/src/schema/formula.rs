@@ -255,8 +255,15 @@ fn read_request_attributes<'a>(at: &Cursor<'a>) -> Vec<&'a str> {
     if at.document().has("routes") {
         names.extend(TASK_ATTRIBUTES);
         names.extend(["appears", Team::ATTRIBUTE]);
-        if at.built.is_some_and(|built| built.projection.is_some()) {
-            names.extend(["latitude", "longitude"]);
+        let is_projected = at.built.is_some_and(|built| built.projection.is_some());
+        let is_located = super::routes::travel::is_given(at);
+        for place in super::routes::places::OF_TASKS {
+            if is_projected || is_located {
+                names.extend(place.degrees);
+            }
+            if is_located {
+                names.push(place.name);
+            }
         }
     }
     // An overlay may copy one attribute to another.

@@ -2,9 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use huddle_problem::model::route::Travel;
+
 use super::comparable::{AS_A_NUMBER, looks_like_number};
 use super::container::links::DefaultLinks;
 use super::prelude::*;
+use super::routes::locator::Locator;
 use super::types::Types;
 use crate::labels;
 use crate::projection::Projection;
@@ -39,6 +42,8 @@ pub struct BuiltContainer {
     pub(crate) default_links: Option<DefaultLinks>,
     /// With routes, the map on which robots with a latitude and a longitude were placed.
     pub projection: Option<Projection>,
+    /// The map or the matrix of `routes`, if it has one.
+    pub(crate) locator: Option<Locator>,
 }
 
 impl From<Container> for BuiltContainer {
@@ -52,6 +57,7 @@ impl From<Container> for BuiltContainer {
             range: None,
             default_links: None,
             projection: None,
+            locator: None,
         }
     }
 }
@@ -69,6 +75,12 @@ impl<'a> Cursor<'a> {
     /// The container, where it could be built.
     pub fn container(&self) -> Option<&'a Container> {
         Some(&self.built?.container)
+    }
+
+    /// How robots get from place to place.
+    pub fn travel(&self) -> &'a Travel {
+        let locator = self.built.and_then(|built| built.locator.as_ref());
+        locator.map_or(&Travel::Straight, |locator| &locator.travel)
     }
 
     /// The types of container nodes, unless some have diagnostics.

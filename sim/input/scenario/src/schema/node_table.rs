@@ -17,7 +17,8 @@ use super::mentions;
 use super::overlay;
 use super::prelude::*;
 use super::routes::fleet::{CAPACITY, MAX_LENGTH};
-use super::routes::places::DEGREES;
+use super::routes::places::OF_ROBOTS;
+use super::routes::travel;
 use crate::import::table::units::Quantity;
 use crate::import::{Imported, Role};
 use description::Notation;
@@ -121,7 +122,10 @@ pub fn check_columns(at: &Cursor, limits: &[&str]) {
     let mut known = vec![TYPE_ATTRIBUTE];
     if at.has("routes") {
         known.extend(ROBOT_ATTRIBUTES);
-        known.extend(DEGREES.as_flattened());
+        known.extend(OF_ROBOTS.iter().flat_map(|place| place.degrees));
+        if travel::is_given(at) {
+            known.extend(OF_ROBOTS.map(|place| place.name));
+        }
         known.push("speed");
     } else if section.has("range") || at.has("network") {
         // Positions give links and latencies.

@@ -4,9 +4,11 @@ pub mod clock;
 mod events;
 pub mod fleet;
 mod horizon;
+pub mod locator;
 pub mod places;
 mod start;
 pub mod teams;
+pub mod travel;
 
 pub use events::check_joins;
 use std::sync::Arc;
@@ -24,6 +26,7 @@ use super::node_table;
 use super::prelude::*;
 use crate::import::table::units::Quantity;
 use clock::Clock;
+use places::Misplaced;
 
 /// The most pairs of a container node and a task. Every robot values every task, and keeps track of
 /// who holds it.
@@ -38,11 +41,12 @@ words!(RouteObjective {
 });
 
 section! {
-    /// What a container node takes has an order. It leaves its `x`, `y` and `z`, and travels in straight
-    /// lines at its `speed`, in their unit per second. It may have a shift (`earliest`, `latest`) and
+    /// What a container node takes has an order. It leaves its `x`, `y` and `z`, and travels at its
+    /// `speed`, in their unit per second: in straight lines, unless there is a map or a matrix. It may have a shift (`earliest`, `latest`) and
     /// an end point (`end_x`, `end_y`, `end_z`). Request nodes have a place, and may have a time window
-    /// for their start (`earliest`, `latest`) and a `duration`. All of them are optional. Places may
-    /// also be given by `latitude` and `longitude`, and times as `08:00` or as dates. Routes begin with
+    /// for their start (`earliest`, `latest`) and a `duration`. A delivery has a destination (`to_x`, `to_y`,
+    /// `to_z`). All request nodes are optional. Places may also be given by `latitude` and `longitude`, or
+    /// on a map and in a matrix by `place`, and times as `08:00` or as dates. Routes begin with
     /// the earliest shift.
     Routes("routes") {
         /// `reward`: the highest welfare; `distance`: the most tasks, on the shortest routes;
@@ -57,9 +61,18 @@ section! {
         max_length = MaxLength::FORM.such_as(&["2000", "{attribute: battery}"]),
         /// whether robots without an end point return to their start
         "return" = Boolean.or("false"),
-        /// the unit of plain numbers under `earliest`, `latest`, `duration` and `appears`, by default
-        /// `s`, unless their column has its own; it does not apply to `speed`
+        /// the unit of plain numbers under `earliest`, `latest`, `duration` and `appears`, and in
+        /// `times`, by default `s`, unless their column has its own; it does not apply to `speed`
         "time_unit" = Word(&UNITS),
+        /// a graph file or a grid, along whose shortest paths robots travel; an edge has a `length`, by
+        /// default the distance of its ends
+        "map" = travel::MAP.such_as(&["maps/city.graphml", "{file: maps/floor.map, cell: 0.5}"]),
+        /// a square table with the length of the trip from each row to each column; an empty cell
+        /// means no way. Without `times`, these follow from `speed`, by default 1
+        "distances" = Text.such_as(&["distances.csv"]),
+        /// the same with the times of the trips, for every robot. Without `distances`, these follow
+        /// from `speed`, by default 1
+        "times" = Text.such_as(&["times.csv"]),
         ..Routes::default()
     }
 }
@@ -119,6 +132,7 @@ pub fn read(
             .get("return")
             .and_then(|at| at.boolean())
             .unwrap_or(false),
+        travel: at.travel().clone(),
         ..Routes::read(at)?
     };
     routes.max_length = routes.max_length.or_else(|| fleet::max_length(at));
@@ -142,7 +156,10 @@ pub fn read(
         }
     }
     if at.context.count() == errors {
-        events::check(&at.document(), &problem.request, faults);
+        events::check(&at.document(), &routes.travel, &problem.request, faults);
+    }
+    if let Some(locator) = at.built.and_then(|built| built.locator.as_ref()) {
+        locator.describe(at);
     }
     Some(routes)
 }
@@ -160,13 +177,12 @@ fn convert_times(at: &Cursor, source: Option<&Cursor>, request: &mut Request) ->
 }
 
 fn refuse_task(at: &Cursor, source: Option<&Cursor>, task: &RequestNode, error: &AttributeError) {
-    let problem = problem_with(error, task.attribute(&error.name));
-    let message = format!(
-        "the request node {} is a task, {problem}",
-        quoted(&task.name)
-    );
-    let section = source.and_then(|document| document.get("request"));
-    refuse_attribute(at, section, &task.name, &error.name, &message, None);
+    let mistake = Misplaced {
+        attribute: error.name.clone(),
+        problem: problem_with(error, task.attribute(&error.name)),
+        hint: None,
+    };
+    mistake.refuse_task(at, source, task);
 }
 
 /// What is wrong with the value of an attribute, as the end of a sentence about its node.
@@ -234,8 +250,11 @@ fn prepare(at: &Cursor, source: Option<&Cursor>, routes: &Routes, problem: &mut 
     for id in request.requested().collect_vec() {
         let node = &mut request.nodes[id.index()];
         clock::open_at(routes.start as f64 / SECOND as f64, node);
-        let placed = places::place_task(at, node);
-        match placed.and_then(|()| Task::read(id, node, Credits::ZERO)) {
+        if let Err(mistake) = places::place_task(at, node) {
+            mistake.refuse_task(at, source, node);
+            break;
+        }
+        match Task::read(&routes.travel, id, node, Credits::ZERO) {
             Err(error) => refuse_task(at, source, node, &error),
             Ok(task) if task.latest.is_some_and(|latest| latest < task.earliest) => {
                 let name = quoted(&node.name);
@@ -277,7 +296,10 @@ fn prepare(at: &Cursor, source: Option<&Cursor>, routes: &Routes, problem: &mut 
         })
     });
     let section = source.and_then(|document| document.get("container"));
-    horizon::check(at, section, routes, &tasks);
+    if routes.travel.is_euclidean() || at.context.is_empty() {
+        // On a map, this searches the shortest paths, which would delay other errors.
+        horizon::check(at, section, routes, &tasks);
+    }
     if at.context.is_empty() {
         horizon::check_extent(at, routes, &tasks);
     }

@@ -1,7 +1,9 @@
 //! One round of the sequential auction: what robots bid, and which team wins. `ssi` holds it by radio,
 //! and `central` in its head.
 
-use huddle_model::route::{Finish, OpenRoute, Robot, RouteObjective, Score, Task, Team, Visit};
+use huddle_model::route::{
+    Finish, OpenRoute, Robot, Route, RouteObjective, Score, Task, Team, Travel, Visit,
+};
 use huddle_model::time::{Nanos, SECOND};
 use huddle_model::{ContainerId, RequestId};
 use serde::{Deserialize, Serialize};
@@ -49,13 +51,14 @@ impl Offer {
     #[inline]
     pub fn at_the_end(
         objective: RouteObjective,
+        travel: &Travel,
         robot: &Robot,
         visits: &[Visit],
         task: Task,
     ) -> Option<Self> {
         let last = visits.last();
-        let visit = robot.visit(last, task);
-        let finish = robot.finish(&visit);
+        let visit = robot.visit(travel, last, task);
+        let finish = robot.finish(travel, &visit);
         if visit.is_late() || !robot.allows(finish) || !is_worthwhile(objective, &task) {
             return None;
         }
@@ -65,7 +68,7 @@ impl Offer {
             free_before: last.map_or(robot.earliest, Visit::ends),
             free_after: visit.ends(),
             gain: visit.worth,
-            detour: finish.length - finish_of(robot, visits).length,
+            detour: finish.length - finish_of(travel, robot, visits).length,
             ends: finish.ends,
             leaves_by: None,
         })
@@ -73,18 +76,22 @@ impl Offer {
 
     /// A task at its best position in a route.
     pub fn anywhere(objective: RouteObjective, route: &OpenRoute, task: Task) -> Option<Self> {
-        let (robot, visits) = (&route.route().robot, &route.route().visits);
+        let Route {
+            travel,
+            robot,
+            visits,
+        } = route.route();
         // A discount can make the gain of a far task round to nothing, so that no position has any.
         let best = route.best_insertion(task, Score::NOTHING);
         let Some(best) = best.filter(|best| best.position < visits.len()) else {
-            return Self::at_the_end(objective, robot, visits, task);
+            return Self::at_the_end(objective, travel, robot, visits, task);
         };
         let free_before = visits.last()?.ends();
         // Only under `makespan` is the end known, and only there does it count.
         let delay = best.bid.makespan.saturating_sub(route.finish().ends);
         Some(Self {
             position: best.position,
-            visit: robot.visit(visits[..best.position].last(), task),
+            visit: robot.visit(travel, visits[..best.position].last(), task),
             free_before,
             free_after: free_before.saturating_add(delay),
             gain: best.bid.credits.to_f64(),
@@ -96,10 +103,10 @@ impl Offer {
 }
 
 /// The end of a route with these visits.
-pub fn finish_of(robot: &Robot, visits: &[Visit]) -> Finish {
+pub fn finish_of(travel: &Travel, robot: &Robot, visits: &[Visit]) -> Finish {
     match visits.last() {
-        Some(last) => robot.finish(last),
-        None => robot.finish_without_tasks(),
+        Some(last) => robot.finish(travel, last),
+        None => robot.finish_without_tasks(travel),
     }
 }
 

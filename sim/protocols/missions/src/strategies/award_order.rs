@@ -165,7 +165,7 @@ impl<'a> AwardOrder<'a> {
         let mut score = objective.score_of(schedule.awards, worth, Default::default());
         let (mut ends, mut origin) = (0.0, u64::MAX);
         for (bidder, visits) in self.bidders.iter().zip(&schedule.visits) {
-            let finish = finish_of(&bidder.robot, visits);
+            let finish = finish_of(self.briefing.travel(), &bidder.robot, visits);
             score = score + objective.score_of(0, Credits::ZERO, finish);
             ends += finish.ends.saturating_sub(bidder.robot.earliest) as f64;
             origin = origin.min(bidder.robot.earliest);
@@ -201,7 +201,14 @@ impl<'a> AwardOrder<'a> {
         let size = team.size();
         let bid = |(number, bidder): (usize, &Bidder)| {
             let (robot, visits) = (&bidder.robot, &schedule.visits[number]);
-            let offer = Offer::at_the_end(self.rule.objective, robot, visits, bidder.tasks[task]?)?;
+            let travel = self.briefing.travel();
+            let offer = Offer::at_the_end(
+                self.rule.objective,
+                travel,
+                robot,
+                visits,
+                bidder.tasks[task]?,
+            )?;
             let role = self.roles[number][task]?;
             let score = self.rule.score(robot, &offer, size);
             let fits = bidder.holds(schedule.routes[number].iter().copied().chain([task]));
@@ -231,7 +238,7 @@ impl<'a> AwardOrder<'a> {
                 ..own
             };
             let visits = &mut schedule.visits[number];
-            visits.push(robot.visit(visits.last(), shared));
+            visits.push(robot.visit(self.briefing.travel(), visits.last(), shared));
             schedule.routes[number].push(task);
         }
     }

@@ -74,7 +74,11 @@ impl Intent {
         let work = robot.status.work(robot.now());
         let mut claims = Vec::from_iter(work.map(|work| claim(work.task, work.ends)));
         if let Some(free) = robot.when_free() {
-            let route = Route::new(free, ahead.iter().filter_map(|task| robot.task(*task)));
+            let route = Route::new(
+                robot.travel(),
+                free,
+                ahead.iter().filter_map(|task| robot.task(*task)),
+            );
             claims.extend(
                 route
                     .visits

@@ -180,7 +180,7 @@ impl Cbba {
             .filter_map(|task| robot.task(task));
         let on_route = bundle.route.iter().filter_map(|task| robot.task(*task));
         let mut route = GrowingRoute::new(
-            OpenRoute::new(robot.objective(), origin, on_route),
+            OpenRoute::new(robot.objective(), robot.travel(), origin, on_route),
             candidates,
         );
         while bundle.picks.len() < self.max_bundle {

@@ -577,7 +577,8 @@ fn errand<'a>(
             let visit = next_visit(robot, claim.task)?;
             // A helper that gets home last would only prolong the mission.
             let is_home_too_late = robot.objective() == RouteObjective::Makespan
-                && free.finish(&visit).ends >= end_of_plan(robot, board.of(claim.robot)?)?;
+                && free.finish(robot.travel(), &visit).ends
+                    >= end_of_plan(robot, board.of(claim.robot)?)?;
             (visit.ends() < claim.ends && !is_home_too_late).then_some(visit)
         };
         visits.extend(claims.filter_map(earlier));
@@ -639,7 +640,7 @@ fn reckon<'a>(robot: &Onboard, other: ContainerId, intent: &'a Intent) -> Option
         };
     }
     while let Some(task) = ahead.peek() {
-        let visit = state.visit(None, *task);
+        let visit = state.visit(robot.travel(), None, *task);
         leg = Leg {
             from: state.place,
             to: task.place,

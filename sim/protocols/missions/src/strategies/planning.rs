@@ -2,7 +2,7 @@
 
 use huddle_model::order::OrderItems;
 use huddle_model::route::planner::{self, Search};
-use huddle_model::route::{Bidder, Robot, Route, RouteObjective, Task, Visit};
+use huddle_model::route::{Bidder, Robot, Route, RouteObjective, Task, Travel, Visit};
 use huddle_model::time::Nanos;
 use huddle_model::{Credits, Host, RequestId};
 use itertools::Itertools;
@@ -38,8 +38,14 @@ impl<'a> Party<'a> {
         let bidder = briefing.bidder(self.host, self.robot, &self.served, tasks);
         let objective = briefing.instance.route_objective();
         let positions = (0..tasks.len()).filter(|position| bidder.holds([*position].into_iter()));
-        let visits =
-            positions.filter_map(|position| alone(objective, self.robot, bidder.tasks[position]?));
+        let visits = positions.filter_map(|position| {
+            alone(
+                objective,
+                briefing.travel(),
+                self.robot,
+                bidder.tasks[position]?,
+            )
+        });
         visits
             .min_by_key(Visit::ends)
             .map(|visit| visit.task.request)
@@ -52,9 +58,14 @@ pub fn is_worthwhile(objective: RouteObjective, task: &Task) -> bool {
 }
 
 /// The visit of a robot that goes straight to a task, if that is feasible and worthwhile.
-pub fn alone(objective: RouteObjective, robot: Robot, task: Task) -> Option<Visit> {
-    let visit = robot.visit(None, task);
-    let is_feasible = !visit.is_late() && robot.allows(robot.finish(&visit));
+pub fn alone(
+    objective: RouteObjective,
+    travel: &Travel,
+    robot: Robot,
+    task: Task,
+) -> Option<Visit> {
+    let visit = robot.visit(travel, None, task);
+    let is_feasible = !visit.is_late() && robot.allows(robot.finish(travel, &visit));
     (is_feasible && is_worthwhile(objective, &task)).then_some(visit)
 }
 
@@ -63,7 +74,12 @@ pub fn next_visit(robot: &Onboard, task: RequestId) -> Option<Visit> {
     if !robot.holds([task]) || robot.working_on() == Some(task) {
         return None;
     }
-    alone(robot.objective(), robot.when_free()?, robot.task(task)?)
+    alone(
+        robot.objective(),
+        robot.travel(),
+        robot.when_free()?,
+        robot.task(task)?,
+    )
 }
 
 /// Improves the routes of some robots, which may also take `free` tasks. A task that does not fit
@@ -81,6 +97,7 @@ pub fn improve(
     }
     // The times of the bidders count from here, so the planner must not subtract the start again.
     let origin = now.max(briefing.instance.start_of_routes());
+    let travel = briefing.travel();
     let search = Search { start: 0, ..search };
     let held = parties.iter().flat_map(|party| &party.route);
     let tasks = held.chain(free).copied().ordered().dedup().collect_vec();
@@ -93,7 +110,11 @@ pub fn improve(
             .route
             .iter()
             .map(|task| tasks.partition_point(|other| other < task));
-        let route = feasible_part(&bidder, positions.filter(|position| !is_held[*position]));
+        let route = feasible_part(
+            travel,
+            &bidder,
+            positions.filter(|position| !is_held[*position]),
+        );
         for position in &route {
             is_held[*position] = true;
         }
@@ -103,23 +124,27 @@ pub fn improve(
         bidders.push(bidder);
         routes.push(route);
     }
-    let routes = planner::improve(&bidders, &routes, search, may_go_on).unwrap_or(routes);
+    let routes = planner::improve(travel, &bidders, &routes, search, may_go_on).unwrap_or(routes);
     for (party, route) in parties.iter_mut().zip(routes) {
         party.route = route.into_iter().map(|position| tasks[position]).collect();
     }
 }
 
 /// The tasks of a route that a robot can do, in their order.
-fn feasible_part(bidder: &Bidder, route: impl Iterator<Item = usize>) -> Vec<usize> {
+fn feasible_part(
+    travel: &Travel,
+    bidder: &Bidder,
+    route: impl Iterator<Item = usize>,
+) -> Vec<usize> {
     let mut kept = Vec::new();
-    let mut schedule = Route::new(bidder.robot, []);
+    let mut schedule = Route::new(travel, bidder.robot, []);
     for position in route {
         let Some(task) = bidder.tasks[position] else {
             continue;
         };
-        let visit = bidder.robot.visit(schedule.visits.last(), task);
+        let visit = bidder.robot.visit(travel, schedule.visits.last(), task);
         if !visit.is_late()
-            && bidder.robot.allows(bidder.robot.finish(&visit))
+            && bidder.robot.allows(bidder.robot.finish(travel, &visit))
             && bidder.holds(kept.iter().copied().chain([position]))
         {
             kept.push(position);

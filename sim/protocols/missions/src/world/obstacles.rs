@@ -107,7 +107,7 @@ impl MissionWorld {
         if !is_worthwhile(objective, &task) {
             return Some(Obstacle::Worthless);
         }
-        let visit = alone(objective, robot, task);
+        let visit = alone(objective, instance.travel(), robot, task);
         visit.is_none().then_some(Obstacle::OutOfReach)
     }
 
@@ -145,7 +145,7 @@ impl MissionWorld {
         }
         let robot = body.status.when_free(body.robot?, self.now);
         let task = self.briefing.task(host, task)?;
-        let visit = alone(instance.route_objective(), robot, task);
+        let visit = alone(instance.route_objective(), instance.travel(), robot, task);
         visit.is_none().then_some(Obstacle::NoLongerInReach)
     }
 }

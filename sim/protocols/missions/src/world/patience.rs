@@ -81,7 +81,11 @@ impl MissionWorld {
             return 0;
         };
         let tasks = route.iter().map(|task| self.briefing.tasks[task.index()]);
-        let route = Route::new(body.status.leg.robot_at(robot, self.now), tasks);
+        let route = Route::new(
+            self.briefing.travel(),
+            body.status.leg.robot_at(robot, self.now),
+            tasks,
+        );
         route.finish().ends.saturating_sub(self.now)
     }
 

@@ -30,7 +30,7 @@ use std::sync::Arc;
 use huddle_model::bidding::Bidding;
 use huddle_model::event::{EventKind, MessageKind, Topic};
 use huddle_model::parameter::{StrategySpec, WorkKinds};
-use huddle_model::route::Bidder;
+use huddle_model::route::{Bidder, Travel};
 use huddle_model::time::Nanos;
 use huddle_model::{ContainerId, Local, NodeNames, Stitching, Tender};
 use itertools::Itertools;
@@ -147,16 +147,16 @@ impl SsiAgent {
     }
 
     /// Replaces the first award that the node can beat, and drops those after it.
-    fn contest(&mut self) {
+    fn contest(&mut self, travel: &Travel) {
         while self.conceded < self.awards.len() {
-            self.bid(self.conceded);
+            self.bid(travel, self.conceded);
         }
     }
 
     /// Bids in a round that the node has not conceded. Returns whether it wins, as far as it knows.
-    fn bid(&mut self, round: usize) -> bool {
+    fn bid(&mut self, travel: &Travel, round: usize) -> bool {
         let bids = self.bids.as_mut();
-        let own = bids.and_then(|bids| bids.in_round(&self.awards, round));
+        let own = bids.and_then(|bids| bids.in_round(travel, &self.awards, round));
         let wins = own > self.awards.get(round);
         if wins {
             self.awards.replace_from(round, own.as_slice());
@@ -170,9 +170,9 @@ impl SsiAgent {
         link.is_asleep || own != link.sent.fingerprint() && own != link.received.fingerprint()
     }
 
-    fn flush(&mut self, effects: &mut impl Effects<Change>) {
+    fn flush(&mut self, travel: &Travel, effects: &mut impl Effects<Change>) {
         self.flush_pending = false;
-        self.contest();
+        self.contest(travel);
         for neighbour in 0..self.links.len() {
             if self.lacks_awards(&self.links[neighbour]) {
                 let link = &mut self.links[neighbour];
@@ -222,22 +222,23 @@ impl Protocol for Ssi {
         _now: Nanos,
         effects: &mut E,
     ) {
+        let travel = self.tender.travel();
         // A node starts by itself or when the first message wakes it, whichever comes first.
         if !agent.started && matches!(input, Input::Start | Input::Message { .. }) {
             agent.started = true;
             effects.note(EventKind::Started);
-            agent.passes = !agent.bid(0);
+            agent.passes = !agent.bid(travel, 0);
         }
         match input {
             Input::Message { neighbour, message } => agent.hear(neighbour, message),
             Input::Timer(ROUND) => {
-                agent.contest();
+                agent.contest(travel);
                 if agent.waits_with.take() == Some(agent.awards.fingerprint()) {
-                    agent.passes = !agent.bid(agent.awards.len());
-                    agent.flush(effects);
+                    agent.passes = !agent.bid(travel, agent.awards.len());
+                    agent.flush(travel, effects);
                 }
             }
-            Input::Timer(_) => agent.flush(effects),
+            Input::Timer(_) => agent.flush(travel, effects),
             _ => {}
         }
         if !agent.started {
@@ -247,7 +248,7 @@ impl Protocol for Ssi {
         let has_news = agent.conceded < agent.awards.len()
             || agent.links.iter().any(|link| agent.lacks_awards(link));
         if self.gossip.interval == 0 {
-            agent.flush(effects);
+            agent.flush(travel, effects);
         } else if has_news && !agent.flush_pending {
             agent.flush_pending = true;
             effects.wake_after(self.gossip.interval, FLUSH);

@@ -21,7 +21,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use huddle_problem::model::order::{OrderItems, OrderSlice};
-use huddle_problem::model::route::{Robot, RouteObjective, Score, Task, Visit};
+use huddle_problem::model::route::{Finish, Robot, RouteObjective, Score, Task, Travel, Visit};
 use huddle_problem::model::time::Nanos;
 use huddle_problem::model::{ContainerId, Credits, Instance, Objective, RequestId, Stitching};
 use itertools::Itertools;
@@ -62,10 +62,10 @@ fn solve_component(
     let mut requests = Vec::new();
     let mut bound = Objective::default();
     for request in instance.request.ids() {
-        let visits = nodes
+        let prospects = nodes
             .iter()
-            .filter_map(|node| visit_alone(instance, *node, request));
-        if let Some(most) = visits.map(|visit| worth_rounded_up(&visit)).max() {
+            .filter_map(|node| prospect(instance, *node, request));
+        if let Some(most) = prospects.map(|(_, most)| most).max() {
             requests.push(request);
             bound.welfare = bound.welfare + most.max(Credits::ZERO);
         }
@@ -84,14 +84,21 @@ fn solve_component(
     }
 }
 
-/// The visit of a task on a route of its own, if that is feasible and gains anything. A detour makes
-/// no task start earlier, so no other visit by this robot is worth more.
-fn visit_alone(instance: &Instance, node: ContainerId, request: RequestId) -> Option<Visit> {
+/// A task that a robot may gain by, and the most that it adds to the surplus of a route.
+fn prospect(instance: &Instance, node: ContainerId, request: RequestId) -> Option<(Task, Credits)> {
     let host = instance.container.host(node);
+    if instance.travel().has_shortcuts() {
+        // It may be in time only by way of others, or be worth nothing but the way to them.
+        instance.tender.robot(host)?;
+        let task = instance.tender.task(host, request)?;
+        let most = task.credits.max(Credits::ZERO) - task.threshold;
+        return instance.holds(node, [request]).then_some((task, most));
+    }
+    // A detour makes no task start earlier, so no visit is worth more than that on a route of its own.
     let visit = instance.tender.route(host, &[request]).ok()?.visits[0];
     let is_a_gain = visit.worth > visit.task.threshold.to_f64();
     let counts = instance.route_objective() != RouteObjective::Reward || is_a_gain;
-    counts.then_some(visit)
+    counts.then(|| (visit.task, worth_rounded_up(&visit)))
 }
 
 /// The most that a visit adds to the rounded surplus of a route.
@@ -123,6 +130,7 @@ impl Budget<'_> {
 /// A robot, and the tasks that it can gain by.
 struct Bidder {
     node: ContainerId,
+    travel: Travel,
     robot: Robot,
     objective: RouteObjective,
     /// By the position of their bit.
@@ -251,9 +259,10 @@ impl Level {
 impl Bidder {
     fn new(instance: &Instance, node: ContainerId, requests: &[RequestId]) -> Option<Self> {
         let robot = instance.tender.robot(instance.container.host(node))?;
-        let task = |request: &RequestId| Some(visit_alone(instance, node, *request)?.task);
+        let task = |request: &RequestId| Some(prospect(instance, node, *request)?.0);
         Some(Self {
             node,
+            travel: instance.travel().clone(),
             robot,
             objective: instance.route_objective(),
             tasks: requests.iter().map(task).collect(),
@@ -285,7 +294,9 @@ impl Bidder {
         let mut orders = Vec::new();
         while !level.labels.is_empty() {
             for (&set, labels) in &level.labels {
-                let scored = labels.iter().map(|label| (self.score(label), label));
+                let scored = labels
+                    .iter()
+                    .filter_map(|label| Some((self.score(label)?, label)));
                 let best = scored.max_by_key(|(score, _)| *score);
                 orders.extend(best.map(|(score, best)| Order {
                     set,
@@ -328,9 +339,17 @@ impl Bidder {
     /// A route with one more task at its end, if that is feasible.
     fn extended(&self, route: Option<&Label>, position: u8, task: Task) -> Option<Label> {
         let previous = route.and_then(|route| self.last_visit(route));
-        let visit = self.robot.visit(previous.as_ref(), task);
-        // Further tasks would only make the journey to the end point longer.
-        if visit.is_late() || !self.robot.allows(self.robot.finish(&visit)) {
+        let visit = self.robot.visit(&self.travel, previous.as_ref(), task);
+        let at_best = if self.travel.has_shortcuts() {
+            Finish {
+                length: visit.travelled,
+                ends: visit.ends(),
+            }
+        } else {
+            // Further tasks would only make the journey to the end point longer.
+            self.robot.finish(&self.travel, &visit)
+        };
+        if visit.is_late() || !self.robot.allows(at_best) {
             return None;
         }
         let before = route.map_or(&[][..], |route| &route.tasks);
@@ -342,17 +361,20 @@ impl Bidder {
         })
     }
 
-    fn score(&self, route: &Label) -> Score {
-        let finish = self.last_visit(route).map(|last| self.robot.finish(&last));
+    /// The score of a route that goes no further; `None` if it must, to get to its end point.
+    fn score(&self, route: &Label) -> Option<Score> {
+        let finish = self.robot.finish(&self.travel, &self.last_visit(route)?);
         let worth = Credits::rounded(route.worth);
-        self.objective
-            .score_of(route.tasks.len(), worth, finish.unwrap_or_default())
+        let score = self.objective.score_of(route.tasks.len(), worth, finish);
+        self.robot.allows(finish).then_some(score)
     }
 
     /// The last visit of a route, as far as the next one depends on it.
     fn last_visit(&self, route: &Label) -> Option<Visit> {
+        let task = self.tasks[usize::from(*route.tasks.last()?)]?;
         Some(Visit {
-            task: self.tasks[usize::from(*route.tasks.last()?)]?,
+            task,
+            carries: self.robot.delivery(&self.travel, &task).time,
             arrives: route.starts,
             starts: route.starts,
             travelled: route.travelled,

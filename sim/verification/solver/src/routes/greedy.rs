@@ -90,7 +90,7 @@ impl RobotPlan {
 
     fn find_extensions(&mut self, instance: &Instance) {
         let worth = |route: &Route| route.visits.iter().map(|visit| visit.worth).sum::<f64>();
-        let before = Route::new(self.robot, self.route.iter().copied());
+        let before = Route::new(instance.travel(), self.robot, self.route.iter().copied());
         let objective = instance.route_objective();
         self.extensions.clear();
         for &task in &self.free {
@@ -101,7 +101,7 @@ impl RobotPlan {
             let feasible = (0..=self.route.len()).filter_map(|position| {
                 let mut tasks = self.route.clone();
                 tasks.insert(position, task);
-                let route = Route::new(self.robot, tasks);
+                let route = Route::new(instance.travel(), self.robot, tasks);
                 route.check().ok()?;
                 let gain = Credits::rounded(worth(&route) - worth(&before)) - task.threshold;
                 let added = Finish {

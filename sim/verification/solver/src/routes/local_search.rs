@@ -50,7 +50,8 @@ pub fn solve(settings: &Parameters, instance: &Instance, seed: u64, limits: Limi
         };
         let (robots, bidders): (Vec<_>, Vec<_>) = nodes.iter().copied().filter_map(bidder).unzip();
         let empty = vec![Vec::new(); robots.len()];
-        let routes = planner::improve(&bidders, &empty, search, || meter.step()).unwrap_or(empty);
+        let routes = planner::improve(instance.travel(), &bidders, &empty, search, || meter.step())
+            .unwrap_or(empty);
         let named = |route: Vec<usize>| route.into_iter().map(RequestId::at).collect();
         let routes = robots.into_iter().zip(routes.into_iter().map(named));
         SolvedComponent::judged(instance, Stitching::from_routes(tasks, routes))

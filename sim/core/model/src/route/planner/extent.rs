@@ -1,4 +1,4 @@
-//! Where a route lies, which bounds the detour to any place from below.
+//! Where a route lies. In straight lines, that bounds the detour to any place from below.
 
 use crate::route::{Place, Route};
 
@@ -20,7 +20,12 @@ impl Extent {
         };
         let mut travelled = 0.0;
         for visit in &route.visits {
-            extent.add_leg(visit.task.place, visit.travelled - travelled);
+            // Neither leg of a delivery is longer than both together.
+            let length = visit.travelled - travelled;
+            extent.add_leg(visit.task.place, length);
+            if let Some(destination) = visit.task.destination {
+                extent.add_leg(destination, length);
+            }
             travelled = visit.travelled;
         }
         if let Some(end) = route.robot.end {

@@ -5,7 +5,7 @@ use itertools::Itertools;
 use super::Random;
 use super::plan::Plan;
 use crate::order::OrderItems;
-use crate::route::{Bidder, Place};
+use crate::route::{Bidder, Task, Travel};
 
 /// The most tasks that are removed from one route.
 const MAX_STRING: usize = 10;
@@ -23,40 +23,45 @@ const MAX_FREE: usize = 20;
 const BLINK_RATE: f64 = 0.02;
 
 /// Makes random changes to plans for the same bidders.
-pub struct Moves {
+pub struct Moves<'a> {
     pub random: Random,
+    travel: &'a Travel,
     /// The tasks that any robot bids on.
-    sites: Vec<Site>,
+    sites: Vec<Site<'a>>,
     /// For each of these, the nearest ones, beginning with itself; empty until it is needed.
     neighbours: Vec<Vec<usize>>,
     /// By task, its position in `sites`.
     site_of: Vec<usize>,
 }
 
-struct Site {
+struct Site<'a> {
     task: usize,
-    place: Place,
+    /// The task for the robot that values it most.
+    valued: &'a Task,
     /// The most that it is worth to any robot.
     credits: f64,
 }
 
-impl Moves {
-    pub fn new(bidders: &[Bidder], seed: u64) -> Self {
+impl<'a> Moves<'a> {
+    pub fn new(travel: &'a Travel, bidders: &'a [Bidder], seed: u64) -> Self {
         let mut sites = Vec::new();
         let mut site_of = Vec::new();
         for task in 0..bidders.first().map_or(0, |it| it.tasks.len()) {
             site_of.push(sites.len());
-            let valued = bidders.iter().filter_map(|bidder| bidder.tasks[task]);
+            let valued = bidders
+                .iter()
+                .filter_map(|bidder| bidder.tasks[task].as_ref());
             if let Some(best) = valued.max_by_key(|it| it.credits) {
                 sites.push(Site {
                     task,
-                    place: best.place,
+                    valued: best,
                     credits: (best.credits - best.threshold).to_f64(),
                 });
             }
         }
         Self {
             random: Random { seed, drawn: 0 },
+            travel,
             neighbours: vec![Vec::new(); sites.len()],
             sites,
             site_of,
@@ -171,15 +176,21 @@ impl Moves {
 
     fn find_neighbours(&mut self, centre: usize) {
         if self.neighbours[centre].is_empty() {
-            let place = self.sites[centre].place;
             // Distances are not negative, so their bits have the same order.
-            let distances = self
-                .sites
-                .iter()
-                .map(|it| place.distance(it.place).to_bits());
+            let distances = (0..self.sites.len()).map(|site| self.gap(centre, site).to_bits());
             let nearest = distances.zip(0..).k_smallest(NEIGHBOURHOOD);
             self.neighbours[centre] = nearest.map(|(_, site)| site).collect();
         }
+    }
+
+    /// How near two sites are.
+    fn gap(&self, one: usize, other: usize) -> f64 {
+        if one == other {
+            // Even a delivery, which ends elsewhere, is nearest to itself.
+            return 0.0;
+        }
+        let [one, other] = [one, other].map(|site| self.sites[site].valued);
+        self.travel.gap(one, other)
     }
 
     /// Sorts sites at random, by their credits, by their distance from the centre, or by both.
@@ -191,8 +202,8 @@ impl Moves {
         let order = self.random.below(4);
         let mut keyed = Vec::with_capacity(sites.len());
         for site in sites {
-            let Site { place, credits, .. } = self.sites[site];
-            let distance = place.distance(self.sites[centre].place);
+            let credits = self.sites[site].credits;
+            let distance = self.gap(centre, site);
             let noise = 0.5 + self.random.unit();
             let key = match order {
                 0 => -credits * noise,

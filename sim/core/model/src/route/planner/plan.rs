@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use super::extent::Extent;
-use crate::route::{Bidder, Insertion, OpenRoute, Place, RouteObjective, Score, Task};
+use crate::route::{Bidder, Insertion, OpenRoute, Place, RouteObjective, Score, Task, Travel};
 use crate::time::{Nanos, SECOND};
 
 /// Under `makespan`, the time of a detour counts by this share if it does not delay the latest end.
@@ -12,6 +12,7 @@ const DETOUR_WEIGHT: f64 = 0.5;
 /// One route for each bidder.
 pub struct Plan<'a> {
     objective: RouteObjective,
+    travel: &'a Travel,
     bidders: &'a [Bidder],
     tours: Vec<Tour>,
     /// By task, the robot that has it.
@@ -40,9 +41,9 @@ struct Candidate {
 }
 
 impl Tour {
-    fn new(objective: RouteObjective, bidder: &Bidder, tasks: Vec<usize>) -> Self {
+    fn new(objective: RouteObjective, travel: &Travel, bidder: &Bidder, tasks: Vec<usize>) -> Self {
         let task = |task: &usize| bidder.tasks[*task].expect("the robot bids on it");
-        let route = OpenRoute::new(objective, bidder.robot, tasks.iter().map(task));
+        let route = OpenRoute::new(objective, travel, bidder.robot, tasks.iter().map(task));
         Self {
             score: route.score(),
             extent: Extent::of(route.route()),
@@ -53,17 +54,23 @@ impl Tour {
 }
 
 impl<'a> Plan<'a> {
-    pub fn new(objective: RouteObjective, bidders: &'a [Bidder], routes: &[Vec<usize>]) -> Self {
+    pub fn new(
+        objective: RouteObjective,
+        travel: &'a Travel,
+        bidders: &'a [Bidder],
+        routes: &[Vec<usize>],
+    ) -> Self {
         let mut holders = vec![None; bidders.first().map_or(0, |it| it.tasks.len())];
         let mut tours = Vec::new();
         for (robot, (bidder, route)) in bidders.iter().zip(routes).enumerate() {
             for task in route {
                 holders[*task] = Some(robot);
             }
-            tours.push(Tour::new(objective, bidder, route.clone()));
+            tours.push(Tour::new(objective, travel, bidder, route.clone()));
         }
         Self {
             objective,
+            travel,
             bidders,
             tours,
             holders,
@@ -114,7 +121,7 @@ impl<'a> Plan<'a> {
 
     /// Gives a robot another route, which it must be able to hold.
     pub fn set_route(&mut self, robot: usize, tasks: Vec<usize>) {
-        let tour = Tour::new(self.objective, &self.bidders[robot], tasks);
+        let tour = Tour::new(self.objective, self.travel, &self.bidders[robot], tasks);
         let before = self.replace(robot, tour);
         if !self.is_changed(robot) {
             self.replaced.push((robot, before));
@@ -180,10 +187,14 @@ impl<'a> Plan<'a> {
     /// Whether the detour of a robot to a task alone ranks it below a rival.
     #[inline]
     fn is_too_far(&self, task: usize, robot: usize, rival: &Candidate) -> bool {
+        if !self.travel.is_euclidean() {
+            // Coordinates say nothing about the length of a trip.
+            return false;
+        }
         let bidder = &self.bidders[robot];
-        let is_worth_more = |task: Task| task.credits - task.threshold > rival.rank.credits;
+        let is_worth_more = |task: &Task| task.credits - task.threshold > rival.rank.credits;
         let detour = match self.objective {
-            RouteObjective::Reward if bidder.tasks[task].is_some_and(is_worth_more) => {
+            RouteObjective::Reward if bidder.tasks[task].as_ref().is_some_and(is_worth_more) => {
                 return false;
             }
             RouteObjective::Reward | RouteObjective::Distance => rival.rank.distance as f64 * 1e-6,
@@ -286,11 +297,12 @@ mod tests {
     fn fleet(random: &mut Random) -> Vec<Bidder> {
         let place = |random: &mut Random| {
             let [x, y, z] = [12, 12, 2].map(|size| random.below(size) as f64);
-            Place { x, y, z }
+            Place::new(x, y, z)
         };
         let task = |request| Task {
             request: RequestId(request),
             place: place(random),
+            destination: (random.below(4) == 0).then(|| place(random)),
             earliest: [0, 0, 0, 10 * SECOND][random.below(4)],
             latest: (random.below(4) == 0).then_some(20 * SECOND),
             duration: random.below(2) as Nanos * SECOND,
@@ -321,7 +333,12 @@ mod tests {
         for (seed, objective) in (0..100).cartesian_product([Reward, Distance, Makespan]) {
             let random = &mut Random { seed, drawn: 0 };
             let bidders = fleet(random);
-            let mut plan = Plan::new(objective, &bidders, &vec![Vec::new(); bidders.len()]);
+            let mut plan = Plan::new(
+                objective,
+                &Travel::Straight,
+                &bidders,
+                &vec![Vec::new(); bidders.len()],
+            );
             for task in 0..bidders[0].tasks.len() {
                 let latest = plan.scores().sum::<Score>().makespan;
                 let best = (0..plan.robots())

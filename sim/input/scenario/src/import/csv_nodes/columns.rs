@@ -15,13 +15,18 @@ use crate::schema::overlay;
 pub const ONLY: &str = "only";
 
 /// Columns of numbers, besides those that the model names.
-const NUMBERS: [&str; 5] = [
+const NUMBERS: [&str; 7] = [
     "speed",
     "latitude",
     "longitude",
     "end_latitude",
     "end_longitude",
+    "to_latitude",
+    "to_longitude",
 ];
+
+/// Columns that name a node of a map, or a row of a matrix.
+const PLACES: [&str; 3] = ["place", "end_place", "to_place"];
 
 /// Columns whose names a scenario may also use for purposes of its own.
 const OPTIONAL: [&str; 9] = [
@@ -37,13 +42,16 @@ const OPTIONAL: [&str; 9] = [
 ];
 
 /// Short names of some columns.
-pub const ALIASES: [(&str, &str); 6] = [
+pub const ALIASES: [(&str, &str); 9] = [
     ("lat", "latitude"),
     ("lon", "longitude"),
     ("lng", "longitude"),
     ("end_lat", "end_latitude"),
     ("end_lon", "end_longitude"),
     ("end_lng", "end_longitude"),
+    ("to_lat", "to_latitude"),
+    ("to_lon", "to_longitude"),
+    ("to_lng", "to_longitude"),
 ];
 
 /// What routing tools call the columns of robots and tasks. Such a name counts only if the scenario
@@ -178,7 +186,8 @@ impl<'t> Column<'t> {
             position,
             attribute,
             unit,
-            is_numeric: ![TYPE_ATTRIBUTE, ONLY].contains(&attribute),
+            is_numeric: ![TYPE_ATTRIBUTE, ONLY].contains(&attribute)
+                && !PLACES.contains(&attribute),
         }
     }
 
@@ -253,6 +262,7 @@ pub fn meaning(column: &str) -> Option<&'static str> {
     let known = NUMBERS
         .into_iter()
         .chain(OPTIONAL)
+        .chain(PLACES)
         .chain([TYPE_ATTRIBUTE])
         .chain(ROBOT_ATTRIBUTES)
         .chain(TASK_ATTRIBUTES);

@@ -29,6 +29,7 @@ impl Quantity {
         match attribute {
             "earliest" | "latest" | "duration" | "appears" => Some(Self::Time),
             "x" | "y" | "z" | "end_x" | "end_y" | "end_z" | "max_length" => Some(Self::Length),
+            "to_x" | "to_y" | "to_z" => Some(Self::Length),
             "speed" => Some(Self::Speed),
             _ => None,
         }

@@ -1,6 +1,6 @@
 //! The line that says how a table of nodes or edges was read.
 
-use huddle_problem::model::route::MaxLength;
+use huddle_problem::model::route::{MaxLength, PlaceAttributes};
 use huddle_problem::model::{Capacity, TYPE_ATTRIBUTE};
 use huddle_problem::plan::Plan;
 use huddle_problem::wording::counted;
@@ -138,6 +138,9 @@ impl Line<'_> {
     /// Whether a column has a meaning here, or gives an attribute of another name.
     fn is_role(&self, role: &Role) -> bool {
         let name = self.name_of(role);
+        if name == PlaceAttributes::OWN.name && self.plan.instance.travel().is_euclidean() {
+            return false;
+        }
         name != role.heading
             || role.unit.is_some()
             || name == TYPE_ATTRIBUTE

@@ -118,7 +118,7 @@ fn refuse_nested(at: &Cursor, node: &Section) {
         at.on_key().find("unknown key", at.key(), node.names());
     } else {
         let one = match at.key() {
-            "x" | "y" | "z" => "number",
+            "x" | "y" | "z" | "to_x" | "to_y" | "to_z" => "number",
             name if TASK_ATTRIBUTES.contains(&name) => "duration",
             _ => "value",
         };

@@ -8,6 +8,7 @@ use huddle_problem::model::{ContainerBuilder, Request, RequestNode};
 
 use std::cell::RefCell;
 
+use super::places::OF_TASKS;
 use super::start;
 use crate::import::untyped;
 use crate::schema::calendar::{self, CALENDAR, DAY};
@@ -82,6 +83,11 @@ impl<'a> Clock<'a> {
         }
     }
 
+    /// The seconds in a unit of plain numbers.
+    pub fn seconds_per_unit(self) -> f64 {
+        self.unit.unwrap_or(1.0)
+    }
+
     /// Turns the shifts of robots into seconds. A value that is no time stays, and is refused once
     /// it is known which nodes are robots.
     pub fn convert_shifts(self, robots: &mut ContainerBuilder) {
@@ -96,10 +102,12 @@ impl<'a> Clock<'a> {
 
     /// Turns the times of a task into seconds, and also its other durations.
     pub fn convert_task(self, task: &mut RequestNode) -> Result<(), AttributeError> {
+        // A node of a map may be called `5s`.
+        let is_place = |name: &str| OF_TASKS.iter().any(|place| place.name == name);
         for (name, value) in &mut task.attributes {
             if MOMENTS.contains(&&**name) || name == DURATION {
                 *value = self.read(name, value)?;
-            } else if value.as_text().is_some() {
+            } else if value.as_text().is_some() && !is_place(name) {
                 *value = duration::in_seconds(value.clone());
             }
         }
@@ -209,7 +217,9 @@ impl<'a> Clock<'a> {
             return;
         }
         let is_in_time = |robot: &Robot| {
-            let mut visits = tasks.iter().map(|task| robot.visit(None, *task));
+            let mut visits = tasks
+                .iter()
+                .map(|task| robot.visit(&routes.travel, None, *task));
             visits.any(|visit| !visit.is_late() && !robot.is_off_duty(visit.ends()))
         };
         if !start::robots(container, routes).iter().any(is_in_time) {

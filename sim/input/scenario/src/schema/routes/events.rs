@@ -1,12 +1,12 @@
 //! Events that routes cannot follow. Routes are planned from time 0, before any robot sets off, so a
 //! robot would do a task before it exists, or start from where it only gets later.
 
-use huddle_problem::model::route::{ROBOT_ATTRIBUTES, Task};
+use huddle_problem::model::route::{PlaceAttributes, ROBOT_ATTRIBUTES, Task, Travel};
 use huddle_problem::model::{Credits, Request, RequestId};
 use huddle_problem::plan::SECOND;
 use huddle_problem::plan::faults::{Fault, Faults};
 
-use super::places::DEGREES;
+use super::places::OF_ROBOTS;
 use crate::schema::event::time_of;
 use crate::schema::prelude::*;
 
@@ -14,7 +14,7 @@ const WHY: &str = "but routes are planned from time 0";
 
 /// Refuses the events of a scenario that add or change a task, or change the place, the shift or
 /// the speed of a robot.
-pub fn check(document: &Cursor, first: &Request, faults: &Faults) {
+pub fn check(document: &Cursor, travel: &Travel, first: &Request, faults: &Faults) {
     let Some(events) = document.get("events") else {
         return;
     };
@@ -23,7 +23,10 @@ pub fn check(document: &Cursor, first: &Request, faults: &Faults) {
             continue;
         };
         let refuse = |at: &Cursor, name: &str| {
-            let is_place = DEGREES.as_flattened().contains(&name);
+            let gives = |place: PlaceAttributes| {
+                place.degrees.contains(&name) || place.name == name && !travel.is_euclidean()
+            };
+            let is_place = OF_ROBOTS.into_iter().any(gives);
             if name == "speed" || is_place || ROBOT_ATTRIBUTES.contains(&name) {
                 at.refuse(
                     format!("this event changes the {} of a robot, {WHY}", quoted(name)),
@@ -47,9 +50,9 @@ pub fn check(document: &Cursor, first: &Request, faults: &Faults) {
         let after = &change.request;
         if let Some(id) = after
             .requested()
-            .find(|id| task(after, *id) != task(before, *id))
+            .find(|id| task(travel, after, *id) != task(travel, before, *id))
         {
-            let verb = if task(before, id).is_none() {
+            let verb = if task(travel, before, id).is_none() {
                 "adds"
             } else {
                 "changes"
@@ -92,10 +95,10 @@ pub fn check_joins(at: &Cursor, faults: &Faults) {
 }
 
 /// The place and the times of a task; `None` if it is not requested.
-fn task(request: &Request, id: RequestId) -> Option<Task> {
+fn task(travel: &Travel, request: &Request, id: RequestId) -> Option<Task> {
     let node = request.nodes.get(id.index())?;
     if !node.is_requested() {
         return None;
     }
-    Task::read(id, node, Credits::ZERO).ok()
+    Task::read(travel, id, node, Credits::ZERO).ok()
 }

@@ -16,7 +16,11 @@ pub fn in_time_for_windows(at: &Cursor, request: &Request) -> Option<f64> {
     if container.len() * request.len() > MAX_PAIRS {
         return None;
     }
-    let robots = robots(container, &Routes::default());
+    let routes = Routes {
+        travel: at.travel().clone(),
+        ..Routes::default()
+    };
+    let robots = robots(container, &routes);
     let mut start = f64::INFINITY;
     for (id, node) in request.ids().zip(&request.nodes) {
         let opens = node.attribute("earliest").and_then(Value::number);
@@ -24,12 +28,15 @@ pub fn in_time_for_windows(at: &Cursor, request: &Request) -> Option<f64> {
             continue;
         };
         let mut node = node.clone();
-        let placed = places::place_task(at, &mut node);
-        let Ok(task) = placed.and_then(|()| Task::read(id, &node, Credits::ZERO)) else {
+        places::place_task(at, &mut node).ok()?;
+        let Ok(task) = Task::read(&routes.travel, id, &node, Credits::ZERO) else {
             continue;
         };
         for robot in &robots {
-            start = start.min(opens - robot.place.distance(task.place) / robot.speed);
+            let seconds = routes.travel.seconds(robot.place, task.place, robot.speed);
+            if seconds.is_finite() {
+                start = start.min(opens - seconds);
+            }
         }
     }
     start.is_finite().then(|| start.floor().max(0.0))

@@ -3,7 +3,7 @@
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
-use huddle_problem::model::route::Team;
+use huddle_problem::model::route::{PlaceAttributes, Team};
 use huddle_problem::model::{Expression, Instance, Request, RequestId, RequestNode, Variable};
 use huddle_problem::parameter::WorkKinds;
 use huddle_problem::wording::counted;
@@ -57,6 +57,22 @@ fn check_team(at: &Cursor, source: Option<&Cursor>, task: &RequestNode) -> Optio
     let team = Team::read(task)
         .map_err(|error| refuse_task(at, source, task, &error))
         .ok()?;
+    let destination = PlaceAttributes::DESTINATION;
+    let mut of_delivery = [
+        destination.axes[0],
+        destination.degrees[0],
+        destination.name,
+    ]
+    .into_iter();
+    if team.is_needed()
+        && let Some(attribute) = of_delivery.find(|name| task.attribute(name).is_some())
+    {
+        let name = quoted(&task.name);
+        let message = format!("{name} asks for a team, but one robot alone carries a delivery");
+        let section = source.and_then(|document| document.get("request"));
+        refuse_attribute(at, section, &task.name, attribute, &message, None);
+        return None;
+    }
     if is_mission(at) || team == Team::default() {
         return Some(());
     }

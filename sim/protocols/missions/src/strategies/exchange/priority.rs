@@ -64,7 +64,7 @@ impl Scarcity {
                 .route
                 .iter()
                 .filter_map(|task| robot.briefing.task(party.host, *task));
-            let ends = Route::new(party.robot, tasks).finish().ends;
+            let ends = Route::new(robot.travel(), party.robot, tasks).finish().ends;
             let share = ends.saturating_sub(robot.now()) as f64 / self.horizon;
             (0..NORM).map(|_| share).product::<f64>()
         };

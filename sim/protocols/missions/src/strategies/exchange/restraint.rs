@@ -104,7 +104,7 @@ fn not_better_elsewhere(
 fn costs<'a>(robot: &'a Onboard, party: Party<'a>) -> impl Fn(RequestId) -> Option<f64> + 'a {
     let task = move |task| robot.briefing.task(party.host, task);
     let tasks = party.route.iter().copied().filter_map(task);
-    let route = OpenRoute::new(RouteObjective::Makespan, party.robot, tasks);
+    let route = OpenRoute::new(RouteObjective::Makespan, robot.travel(), party.robot, tasks);
     let power = |route: &OpenRoute| {
         let time = route.finish().ends.saturating_sub(robot.now());
         (0..NORM).map(|_| time as f64).product::<f64>()

@@ -42,7 +42,7 @@ impl Agenda {
             let Some(task) = robot.task(award.task) else {
                 continue;
             };
-            let mut visit = free.visit(visits.last(), task);
+            let mut visit = free.visit(robot.travel(), visits.last(), task);
             let mut until = Nanos::MAX;
             if award.is_shared() {
                 let starts = visit.starts.max(award.starts);
@@ -52,14 +52,15 @@ impl Agenda {
                     duration: award.duration,
                     ..task
                 };
-                visit = free.visit(visits.last(), fixed);
+                visit = free.visit(robot.travel(), visits.last(), fixed);
                 until = last_start(&free, &fixed).min(award.starts.saturating_add(slack));
             } else {
                 award.starts = visit.starts;
             }
             let tasks = kept.iter().map(|it| it.task).chain([award.task]);
             let is_in_time = !visit.is_late() && visit.starts < until;
-            if is_in_time && free.allows(free.finish(&visit)) && robot.holds(tasks) {
+            if is_in_time && free.allows(free.finish(robot.travel(), &visit)) && robot.holds(tasks)
+            {
                 if award.is_shared() {
                     gives_up_at.get_or_insert(until);
                 }
@@ -70,7 +71,7 @@ impl Agenda {
         let tasks = visits.iter().map(|visit| visit.task);
         Self {
             awards: kept,
-            route: OpenRoute::new(robot.objective(), free, tasks),
+            route: OpenRoute::new(robot.objective(), robot.travel(), free, tasks),
             gives_up_at,
         }
     }
@@ -101,7 +102,13 @@ impl Agenda {
         let task = robot.task(id)?;
         let visits = &self.route.route().visits;
         let harmless = if robot.briefing.needs_team(id) {
-            Offer::at_the_end(robot.objective(), self.robot(), visits, task)
+            Offer::at_the_end(
+                robot.objective(),
+                robot.travel(),
+                self.robot(),
+                visits,
+                task,
+            )
         } else {
             Offer::anywhere(robot.objective(), &self.route, task)
         };
@@ -120,11 +127,17 @@ impl Agenda {
         let (free, visits) = (self.robot(), &self.route.route().visits);
         let needs_team = |task: Task| robot.briefing.needs_team(task.request);
         let concerns_team = needs_team(task) || visits.iter().any(|it| needs_team(it.task));
-        if !concerns_team || !free.visit(visits.last(), task).is_late() {
+        if !concerns_team || !free.visit(robot.travel(), visits.last(), task).is_late() {
             return Vec::new();
         }
         let offer = |(position, next): (usize, &Visit)| {
-            let mut offer = Offer::at_the_end(robot.objective(), free, &visits[..position], task)?;
+            let mut offer = Offer::at_the_end(
+                robot.objective(),
+                robot.travel(),
+                free,
+                &visits[..position],
+                task,
+            )?;
             let way = task.place.distance(next.task.place);
             let latest = leeway.latest_start(next.task.request);
             let leaves_by = latest.saturating_sub(free.travel_time(way));
@@ -143,7 +156,11 @@ impl Agenda {
         let visits = &self.route.route().visits;
         let position = if !award.is_shared() {
             self.offer(robot, award.task, leeway)?.position
-        } else if self.robot().visit(visits.last(), task).is_late() {
+        } else if self
+            .robot()
+            .visit(robot.travel(), visits.last(), task)
+            .is_late()
+        {
             let agreed = Task {
                 earliest: award.starts,
                 duration: award.duration,

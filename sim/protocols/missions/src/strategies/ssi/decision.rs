@@ -170,7 +170,13 @@ impl Decision<'_> {
             return None;
         }
         let visit = next_visit(self.robot, task)?;
-        Offer::at_the_end(self.rule.objective, &self.free, &[], visit.task)
+        Offer::at_the_end(
+            self.rule.objective,
+            self.robot.travel(),
+            &self.free,
+            &[],
+            visit.task,
+        )
     }
 
     /// The score of an offer, unless a bidder replaces it.

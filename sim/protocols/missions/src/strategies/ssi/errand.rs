@@ -32,11 +32,11 @@ pub fn choose(decision: &Decision, unawarded: &[RequestId]) -> Option<RequestId>
 
 /// Whether the robot can do these tasks in this order after its work.
 fn is_feasible(decision: &Decision, tasks: impl IntoIterator<Item = Task>) -> bool {
-    let robot = &decision.free;
+    let (travel, robot) = (decision.robot.travel(), &decision.free);
     let mut last: Option<Visit> = None;
     tasks.into_iter().all(|task| {
-        let visit = robot.visit(last.as_ref(), task);
+        let visit = robot.visit(travel, last.as_ref(), task);
         last = Some(visit);
-        !visit.is_late() && robot.allows(robot.finish(&visit))
+        !visit.is_late() && robot.allows(robot.finish(travel, &visit))
     })
 }

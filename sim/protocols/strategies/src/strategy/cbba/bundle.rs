@@ -7,7 +7,9 @@
 
 use std::cmp::Reverse;
 
-use huddle_model::route::{GrowingRoute, OpenRoute, Robot, RouteObjective, Score, Task};
+use huddle_model::route::{
+    Finish, GrowingRoute, OpenRoute, Robot, RouteObjective, Score, Task, Travel,
+};
 use huddle_model::{ContainerId, Demand, FreeCapacity, Host, Necessity, RequestId, Tender};
 use serde::{Deserialize, Serialize};
 
@@ -37,8 +39,7 @@ struct Candidate {
     demand: Demand,
     /// `None` without routes.
     task: Option<Task>,
-    /// Its gain for an empty bundle, without the detour. No other bundle gives more: a robot cannot
-    /// get there sooner than on the straight line, and no other task gains by a delay.
+    /// The most that the node bids on it, whatever its bundle.
     ceiling: Score,
 }
 
@@ -46,6 +47,21 @@ impl Candidate {
     fn rank(&self, gain: Score) -> (Reverse<Necessity>, Score) {
         (Reverse(self.necessity), gain)
     }
+}
+
+/// The most that a robot with an `empty` route will bid on a task; `None` if it never bids on it.
+fn ceiling(empty: &OpenRoute, objective: RouteObjective, task: Task) -> Option<Score> {
+    if empty.route().travel.has_shortcuts() {
+        // By way of other tasks, it may be reached in no time.
+        let surplus = task.credits - task.threshold;
+        return Some(objective.score_of(1, surplus, Finish::default()));
+    }
+    // A robot cannot get there sooner than directly, and no other task gains by a delay.
+    let alone = empty.best_insertion(task, Score::NOTHING)?;
+    Some(Score {
+        distance: 0,
+        ..alone.bid
+    })
 }
 
 /// A request node in a bundle.
@@ -67,16 +83,12 @@ impl Bidder {
     pub fn new(tender: &Tender, host: Host, warps: bool) -> Self {
         let robot = tender.robot(host);
         let objective = tender.route_objective();
-        let empty_route = robot.map(|robot| OpenRoute::new(objective, robot, []));
+        let travel = tender.travel();
+        let empty_route = robot.map(|robot| OpenRoute::new(objective, travel, robot, []));
         let candidate = |request: RequestId| {
             let (task, ceiling) = if tender.routes.is_some() {
                 let task = tender.task(host, request)?;
-                let alone = empty_route.as_ref()?.best_insertion(task, Score::NOTHING)?;
-                let ceiling = Score {
-                    distance: 0,
-                    ..alone.bid
-                };
-                (Some(task), ceiling)
+                (Some(task), ceiling(empty_route.as_ref()?, objective, task)?)
             } else {
                 (None, Score::of(tender.surplus(host, request).ok()?))
             };
@@ -112,7 +124,13 @@ impl Bidder {
 
     /// How many picks of a bundle the node would make again, now that its beliefs have changed. The
     /// rest must be released, because their gains were computed with these before them.
-    pub fn picks_to_keep(&self, bundle: &[Pick], before: &Beliefs, now: &Beliefs) -> usize {
+    pub fn picks_to_keep(
+        &self,
+        travel: &Travel,
+        bundle: &[Pick],
+        before: &Beliefs,
+        now: &Beliefs,
+    ) -> usize {
         let stands = |pick: &&Pick| self.outbids(now, pick.request, pick.bid);
         let standing = &bundle[..bundle.iter().take_while(stands).count()];
         // A request node whose winner has retracted may be better than what the node took instead.
@@ -127,7 +145,7 @@ impl Bidder {
         };
 
         // The route is built again, but only the freed tasks compete with the picks.
-        let empty = OpenRoute::new(self.objective, robot, []);
+        let empty = OpenRoute::new(self.objective, travel, robot, []);
         let mut route = GrowingRoute::new(empty, freed.filter_map(|it| it.task));
         for (kept, pick) in standing.iter().enumerate() {
             route.retain(|request| request != pick.request);
@@ -144,7 +162,7 @@ impl Bidder {
 
     /// Adds to a bundle, again and again, the request node with the highest gain of those that fit
     /// and that the node can win; of equal ones, the earliest in the request.
-    pub fn extend(&self, bundle: &mut Vec<Pick>, beliefs: &Beliefs) {
+    pub fn extend(&self, travel: &Travel, bundle: &mut Vec<Pick>, beliefs: &Beliefs) {
         // By request node, its position among the candidates if the node may still take it.
         let mut open = vec![None; beliefs.claims().len()];
         for (index, candidate) in self.candidates.iter().enumerate() {
@@ -156,7 +174,7 @@ impl Bidder {
             open[pick.request.index()] = None;
         }
         if let Some(robot) = self.robot {
-            return self.extend_route(robot, bundle, beliefs, &open);
+            return self.extend_route(travel, robot, bundle, beliefs, &open);
         }
 
         // Gains are fixed, so the candidates are already in the right order.
@@ -176,6 +194,7 @@ impl Bidder {
 
     fn extend_route(
         &self,
+        travel: &Travel,
         robot: Robot,
         bundle: &mut Vec<Pick>,
         beliefs: &Beliefs,
@@ -185,7 +204,7 @@ impl Bidder {
         let on_route = self.route(bundle).into_iter();
         let on_route = on_route.filter_map(|pick| task(pick.candidate));
         let mut route = GrowingRoute::new(
-            OpenRoute::new(self.objective, robot, on_route),
+            OpenRoute::new(self.objective, travel, robot, on_route),
             open.iter().filter_map(|index| task((*index)?)),
         );
         loop {

@@ -257,11 +257,12 @@ impl CbbaAgent {
     /// Rebuilds the bundle against what the node has heard, and takes that over with its own claims
     /// in it.
     fn rebuild(&mut self, strategy: &Cbba, now: Nanos, effects: &mut impl Effects<Beliefs>) {
+        let travel = strategy.tender.travel();
         let kept = self
             .bidder
-            .picks_to_keep(&self.bundle, &self.beliefs, &self.heard);
+            .picks_to_keep(travel, &self.bundle, &self.beliefs, &self.heard);
         self.bundle.truncate(kept);
-        self.bidder.extend(&mut self.bundle, &self.heard);
+        self.bidder.extend(travel, &mut self.bundle, &self.heard);
         if let Some(clock) = strategy.clock {
             // Bids fall along the bundle, so the clock reaches each before all that follow. Only
             // reserves can change that order; a pick then waits for those before it.

@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use huddle_model::event::EventKind;
 use huddle_model::order::OrderSlice;
-use huddle_model::route::{Bidder, OpenRoute, Route, RouteObjective, Score};
+use huddle_model::route::{Bidder, OpenRoute, Route, RouteObjective, Score, Travel};
 use huddle_model::time::Nanos;
 use huddle_model::{ContainerId, Local, RequestId};
 use itertools::Itertools;
@@ -137,6 +137,7 @@ impl ExchangeAgent {
         now: Nanos,
         effects: &mut impl Effects<Packet>,
     ) {
+        let travel = strategy.tender.travel();
         // A node starts by itself or when the first message wakes it, whichever comes first.
         if !self.progress.started {
             if !matches!(input, Input::Start | Input::Message { .. }) {
@@ -145,7 +146,10 @@ impl ExchangeAgent {
             self.progress.started = true;
             effects.note(EventKind::Started);
             if let Some(bidder) = &self.bidder {
-                self.claim(Claim::first(self.objective, bidder, self.node()));
+                self.claim(
+                    travel,
+                    Claim::first(self.objective, travel, bidder, self.node()),
+                );
             }
         }
         let interval = strategy.gossip_interval;
@@ -175,7 +179,7 @@ impl ExchangeAgent {
         }
 
         if flushes && self.can_claim() {
-            self.claim_free_tasks();
+            self.claim_free_tasks(travel);
         }
         self.links.send(&self.ledger, flushes, now, effects);
         if !self.progress.flush_pending && (self.can_claim() || self.links.have_news()) {
@@ -203,19 +207,20 @@ impl ExchangeAgent {
     }
 
     fn hear(&mut self, strategy: &Exchange, link: usize, message: &Message) {
+        let travel = strategy.tender.travel();
         if let Some(greeting) = &message.greeting {
             self.meet(strategy, link, greeting);
         }
         self.merge(&message.entries, Some(link));
-        self.take_route(self.route.clone());
+        self.take_route(travel, self.route.clone());
         for letter in &message.letters {
             if letter.to == self.node() {
-                self.read(link, letter);
+                self.read(travel, link, letter);
             } else if let Some(onward) = self.links.find(letter.to) {
                 self.links.post(onward, letter.clone());
             }
         }
-        self.answer_proposals();
+        self.answer_proposals(travel);
     }
 
     /// Enters what this node has written, or what the neighbour on a link `knows`.
@@ -236,16 +241,21 @@ impl ExchangeAgent {
     }
 
     /// Takes a feasible route, without the tasks that the ledger gives to others.
-    pub(super) fn take_route(&mut self, mut route: Vec<RequestId>) {
+    pub(super) fn take_route(&mut self, travel: &Travel, mut route: Vec<RequestId>) {
         let holder = Some(self.node());
         let lost = route.extract_if(.., |task| self.ledger.of(*task).holder != holder);
         let lost: BTreeSet<RequestId> = lost.collect();
-        if let Some(pending) = &mut self.pending {
+        // A lost task may have been a shortcut. And times are rounded, so even the direct way can
+        // be a nanosecond too late.
+        if !lost.is_empty()
+            && let Some(mut pending) = self.pending.take()
+        {
             pending.interim.retain(|task| !lost.contains(task));
+            while !self.is_feasible(travel, &pending.interim) && pending.interim.pop().is_some() {}
+            self.pending = Some(pending);
         }
-        // Times are rounded, so even a shortcut can be a nanosecond too late.
         while !lost.is_empty()
-            && !self.is_feasible(&route)
+            && !self.is_feasible(travel, &route)
             && let Some(task) = route.pop()
         {
             self.merge(&[(task, self.ledger.of(task).released())], None);
@@ -262,34 +272,35 @@ impl ExchangeAgent {
         }
     }
 
-    fn is_feasible(&self, route: &[RequestId]) -> bool {
+    fn is_feasible(&self, travel: &Travel, route: &[RequestId]) -> bool {
         self.bidder.as_ref().is_some_and(|bidder| {
             let tasks = route.iter().filter_map(|task| bidder.tasks[task.index()]);
-            Route::new(bidder.robot, tasks).check().is_ok()
+            Route::new(travel, bidder.robot, tasks).check().is_ok()
         })
     }
 
-    fn claim_free_tasks(&mut self) {
+    fn claim_free_tasks(&mut self, travel: &Travel) {
         let mut claims = Vec::new();
         if let Some(bidder) = &self.bidder {
             let free = self
                 .ledger
                 .free()
                 .filter(|it| bidder.tasks[it.index()].is_some());
-            let claim = |it: RequestId| Claim::new(self.objective, bidder, it.index(), self.node());
+            let claim =
+                |it: RequestId| Claim::new(self.objective, travel, bidder, it.index(), self.node());
             claims.extend(free.map(|task| (task, claim(task))));
         }
-        self.claim(claims);
+        self.claim(travel, claims);
     }
 
     /// Takes those of some free tasks that fit, beginning with the best claim.
-    fn claim(&mut self, mut claims: Vec<(RequestId, Claim)>) {
+    fn claim(&mut self, travel: &Travel, mut claims: Vec<(RequestId, Claim)>) {
         let node = self.node();
         claims.order_by_key(|(_, claim)| Reverse(*claim));
         let mut route = self.route.clone();
         // A task that is not worth its detour may be so once a later one is on the route.
         loop {
-            let taken = self.insert_into(&mut route, claims.iter().map(|(task, _)| *task));
+            let taken = self.insert_into(travel, &mut route, claims.iter().map(|(task, _)| *task));
             if taken.is_empty() {
                 break;
             }
@@ -298,7 +309,7 @@ impl ExchangeAgent {
             let entries = won.map(entry).collect_vec();
             self.merge(&entries, None);
         }
-        self.take_route(route);
+        self.take_route(travel, route);
         self.progress.may_claim = false;
     }
 
@@ -306,6 +317,7 @@ impl ExchangeAgent {
     /// add anything.
     pub(super) fn insert_into(
         &self,
+        travel: &Travel,
         route: &mut Vec<RequestId>,
         tasks: impl Iterator<Item = RequestId>,
     ) -> BTreeSet<RequestId> {
@@ -316,6 +328,7 @@ impl ExchangeAgent {
         let valued = |task: &RequestId| bidder.tasks[task.index()];
         let mut open = OpenRoute::new(
             self.objective,
+            travel,
             bidder.robot,
             route.iter().filter_map(valued),
         );

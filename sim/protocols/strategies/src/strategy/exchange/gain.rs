@@ -32,7 +32,7 @@ impl Measure {
         let mut worths = Vec::new();
         for (bidder, route) in bidders.iter().zip(routes) {
             let tasks = route.iter().filter_map(|task| bidder.tasks[*task]);
-            let route = Route::new(bidder.robot, tasks);
+            let route = Route::new(tender.travel(), bidder.robot, tasks);
             scores.push(objective.score(&route));
             for visit in &route.visits {
                 let surplus = Credits::rounded(visit.worth) - visit.task.threshold;

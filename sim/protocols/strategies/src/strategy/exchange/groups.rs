@@ -196,7 +196,7 @@ impl ExchangeAgent {
         match situation.plan(strategy, search, min_gain) {
             Some(trade) => {
                 let planned = situation.fingerprint_after(&trade);
-                self.propose(group.clone(), trade, planned);
+                self.propose(strategy.tender.travel(), group.clone(), trade, planned);
             }
             None => self.progress.attempts.settle(group, fingerprint),
         }

@@ -10,9 +10,13 @@
 
 use std::cmp::Reverse;
 
-use huddle_model::route::{Bidder, Route, RouteObjective, Task};
+use huddle_model::route::{Bidder, Route, RouteObjective, Task, Travel};
 use huddle_model::{ContainerId, RequestId};
 use serde::{Deserialize, Serialize};
+
+/// A task that has been released so often stays free. Where tasks are shortcuts, a robot that loses
+/// one may have to release others, and claims on these could undo each other for ever.
+const MAX_ROUNDS: u32 = 64;
 
 /// The state of one task. Entries are ordered by their fields.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default, Serialize, Deserialize)]
@@ -43,11 +47,12 @@ impl Claim {
     /// The claim that `author` writes for a robot, which must bid on the task at this position.
     pub fn new(
         objective: RouteObjective,
+        travel: &Travel,
         bidder: &Bidder,
         task: usize,
         author: ContainerId,
     ) -> Self {
-        let alone = Route::new(bidder.robot, bidder.tasks[task]);
+        let alone = Route::new(travel, bidder.robot, bidder.tasks[task]);
         let (worth, cost) = match objective {
             RouteObjective::Reward => (alone.surplus().to_f64().max(0.0), alone.length()),
             RouteObjective::Distance => (0.0, alone.length()),
@@ -68,6 +73,7 @@ impl Claim {
     /// allocation of Lagoudakis et al., IROS 2004), although no robot knows where the others are.
     pub fn first(
         objective: RouteObjective,
+        travel: &Travel,
         bidder: &Bidder,
         author: ContainerId,
     ) -> Vec<(RequestId, Self)> {
@@ -75,7 +81,7 @@ impl Claim {
         let alone = |task: &Task| {
             (
                 task.request,
-                Self::new(objective, bidder, task.request.index(), author),
+                Self::new(objective, travel, bidder, task.request.index(), author),
             )
         };
         let is_urgent = objective == RouteObjective::Reward && bidder.robot.decay > 0.0;
@@ -92,7 +98,7 @@ impl Claim {
             let mut nearest = 0;
             for position in 0..open.len() {
                 let (cost, task) = &mut open[position];
-                let distance = from.distance(task.place);
+                let distance = travel.distance(from, task.place);
                 let square = distance * distance;
                 *cost = cost.min(so_far + square * square);
                 if open[position].0 < open[nearest].0 {
@@ -100,7 +106,7 @@ impl Claim {
                 }
             }
             let (cost, task) = open.swap_remove(nearest);
-            from = task.place;
+            from = task.last_place();
             so_far = cost;
             let (request, claim) = alone(task);
             let cost = Reverse((cost.sqrt().sqrt() as f32).to_bits());
@@ -173,10 +179,10 @@ impl Ledger {
         &self.0
     }
 
-    /// The tasks that nobody holds, in the order of the request.
+    /// The tasks that nobody holds and that may be claimed, in the order of the request.
     pub fn free(&self) -> impl Iterator<Item = RequestId> {
         let tasks = (0..self.0.len()).map(RequestId::at);
-        tasks.filter(|task| self.of(*task).is_free())
+        tasks.filter(|task| self.of(*task).is_free() && self.of(*task).round < MAX_ROUNDS)
     }
 
     /// Keeps the greater entry. Returns whether that is news for all nodes.

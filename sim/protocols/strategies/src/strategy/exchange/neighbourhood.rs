@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use huddle_model::order::{OrderItems, OrderSlice};
-use huddle_model::route::{Place, Route, RouteObjective};
+use huddle_model::route::{Place, Route, RouteObjective, Travel};
 use huddle_model::{ContainerId, Tender};
 use itertools::Itertools;
 
@@ -17,6 +17,7 @@ const MIN_URGENCY: f64 = 0.2;
 
 /// A robot and its higher partners.
 pub struct Neighbourhood {
+    travel: Travel,
     /// The first is the robot itself.
     robots: BTreeMap<ContainerId, Known>,
     /// The latest of their ends.
@@ -35,8 +36,12 @@ impl Known {
     fn new(tender: &Tender, party: Party) -> Option<Self> {
         let host = party.profile.host();
         let tasks = party.route.iter().filter_map(|it| tender.task(host, *it));
-        let route = Route::new(tender.robot(host)?, tasks);
-        let mut places = route.visits.iter().map(|it| it.task.place).collect_vec();
+        let route = Route::new(tender.travel(), tender.robot(host)?, tasks);
+        let mut places = route
+            .visits
+            .iter()
+            .flat_map(|it| it.task.places())
+            .collect_vec();
         if places.is_empty() {
             places.push(route.robot.place);
         }
@@ -52,10 +57,10 @@ impl Known {
     }
 
     /// How far its places are from another route, on average.
-    fn distance_to(&self, other: &Self) -> f64 {
+    fn distance_to(&self, travel: &Travel, other: &Self) -> f64 {
         let nearest = |place: &Place| {
-            let distances = other.places.iter().map(|it| place.distance(*it));
-            distances.fold(place.distance(other.start), f64::min)
+            let distances = other.places.iter().map(|it| travel.distance(*it, *place));
+            distances.fold(travel.distance(other.start, *place), f64::min)
         };
         self.places.iter().map(nearest).sum::<f64>() / self.places.len() as f64
     }
@@ -66,6 +71,7 @@ impl Neighbourhood {
         let robots = parties.filter_map(|it| Some((it.profile.node, Known::new(tender, it)?)));
         let robots: BTreeMap<_, _> = robots.collect();
         Self {
+            travel: tender.travel().clone(),
             last_end: robots.values().map(|it| it.end).fold(0.0, f64::max),
             robots,
         }
@@ -113,7 +119,10 @@ impl Neighbourhood {
             .iter()
             .map(|it| &self.robots[it])
             .array_combinations();
-        let gaps = pairs.map(|[one, other]| one.distance_to(other).min(other.distance_to(one)));
+        let gaps = pairs.map(|[one, other]| {
+            let there = one.distance_to(&self.travel, other);
+            there.min(other.distance_to(&self.travel, one))
+        });
         // The number is not negative, so its bits have the same order.
         (gaps.sum::<f64>() / self.urgency(members)).to_bits()
     }

@@ -59,6 +59,7 @@ impl Situation<'_> {
     /// Routes that are better by more than the share `min_gain`, if a search finds any.
     pub fn plan(&self, strategy: &Exchange, search: Search, min_gain: f64) -> Option<Trade> {
         let objective = strategy.tender.route_objective();
+        let travel = strategy.tender.travel();
         let held = self.parties.iter().flat_map(|party| party.route).copied();
         let held = held.collect_vec();
         if !held.iter().all_unique() {
@@ -78,7 +79,7 @@ impl Situation<'_> {
         }
 
         let may_go_on = || !interruption::is_requested();
-        let better = planner::improve(&bidders, &routes, search, may_go_on)?;
+        let better = planner::improve(travel, &bidders, &routes, search, may_go_on)?;
         let [before, after] =
             [&routes, &better].map(|it| Measure::of(&strategy.tender, &bidders, it));
         if !after.gains_on(&before, min_gain) {
@@ -105,7 +106,7 @@ impl Situation<'_> {
             let is_free = entry.is_free() && !routes.iter().any(|it| it.contains(&position));
             let written = match party {
                 Some(party) if is_free => {
-                    let claim = Claim::new(objective, &bidders[party], position, author);
+                    let claim = Claim::new(objective, travel, &bidders[party], position, author);
                     entry.claimed(claim, self.node(party))
                 }
                 Some(party) if is_own && party > 0 => entry.handed_to(self.node(party)),

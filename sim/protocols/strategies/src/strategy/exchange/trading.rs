@@ -16,6 +16,7 @@
 
 use std::sync::Arc;
 
+use huddle_model::route::Travel;
 use huddle_model::{ContainerId, RequestId};
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
@@ -104,7 +105,7 @@ impl ExchangeAgent {
     }
 
     /// Acts on a letter to this node.
-    pub(super) fn read(&mut self, via: usize, letter: &Letter) {
+    pub(super) fn read(&mut self, travel: &Travel, via: usize, letter: &Letter) {
         if self.bidder.is_none() {
             return;
         }
@@ -138,9 +139,9 @@ impl ExchangeAgent {
         {
             self.progress.may_plan = true;
             match pending.lead.take() {
-                Some(lead) => self.continue_trade(pending, lead, answer),
+                Some(lead) => self.continue_trade(travel, pending, lead, answer),
                 None => {
-                    self.conclude(pending, answer);
+                    self.conclude(travel, pending, answer);
                     if answer.is_accepted {
                         // The proposer waits for a new offer, even if all that came was lost since.
                         self.revision += 1;
@@ -152,7 +153,7 @@ impl ExchangeAgent {
     }
 
     /// Proposes a trade that the robot has planned with a group.
-    pub(super) fn propose(&mut self, group: Group, trade: Trade, planned: u64) {
+    pub(super) fn propose(&mut self, travel: &Travel, group: Group, trade: Trade, planned: u64) {
         let new_holder = |task: &RequestId| {
             let party = trade.routes.iter().position(|it| it.contains(task))?;
             Some(group.members[party])
@@ -181,7 +182,7 @@ impl ExchangeAgent {
         if proposals.is_empty() {
             // No other route changes, so nobody need be asked.
             self.merge(&entries, None);
-            self.take_route(route);
+            self.take_route(travel, route);
             self.progress.attempts.settle(&group, planned);
             return;
         }
@@ -191,14 +192,18 @@ impl ExchangeAgent {
             proposals,
             accepted: 0,
         };
-        self.ask_next(self.pending_for(route, entries), lead);
+        self.ask_next(self.pending_for(travel, route, entries), lead);
     }
 
-    fn pending_for(&self, route: Vec<RequestId>, entries: Entries) -> Pending {
+    fn pending_for(&self, travel: &Travel, route: Vec<RequestId>, entries: Entries) -> Pending {
         let mut interim = self.route.clone();
         let is_coming =
             |task: &RequestId| !self.route.contains(task) && !self.ledger.of(*task).is_free();
-        self.insert_into(&mut interim, route.iter().copied().filter(is_coming));
+        self.insert_into(
+            travel,
+            &mut interim,
+            route.iter().copied().filter(is_coming),
+        );
         Pending {
             route,
             entries,
@@ -225,7 +230,13 @@ impl ExchangeAgent {
     }
 
     /// Acts on the answer to a proposal of this robot.
-    fn continue_trade(&mut self, mut pending: Pending, mut lead: Lead, answer: &Answer) {
+    fn continue_trade(
+        &mut self,
+        travel: &Travel,
+        mut pending: Pending,
+        mut lead: Lead,
+        answer: &Answer,
+    ) {
         if answer.is_accepted && lead.accepted + 1 < lead.proposals.len() {
             pending.entries.extend(&answer.entries);
             lead.accepted += 1;
@@ -251,38 +262,38 @@ impl ExchangeAgent {
             };
             self.links.post(partner.via, letter);
         }
-        self.conclude(pending, answer);
+        self.conclude(travel, pending, answer);
         if answer.is_accepted {
             self.progress.attempts.settle(&lead.group, lead.planned);
         }
     }
 
     /// Takes the route that the outcome of a trade gives the robot.
-    fn conclude(&mut self, pending: Pending, outcome: &Answer) {
+    fn conclude(&mut self, travel: &Travel, pending: Pending, outcome: &Answer) {
         let mut route = self.route.clone();
         if outcome.is_accepted {
             self.merge(&pending.entries, None);
             route = pending.route;
         }
         self.merge(&outcome.entries, None);
-        self.take_route(route);
+        self.take_route(travel, route);
     }
 
     /// Answers the proposals that have come, unless the robot waits for the outcome of a trade.
-    pub(super) fn answer_proposals(&mut self) {
+    pub(super) fn answer_proposals(&mut self, travel: &Travel) {
         while self.pending.is_none() {
             let mut partners = self.partners.iter_mut();
             let next = partners.find_map(|(node, it)| Some((*node, it.proposal.take()?)));
             let Some((proposer, proposal)) = next else {
                 return;
             };
-            let answer = self.answer(proposer, proposal);
+            let answer = self.answer(travel, proposer, proposal);
             self.offer(proposer, Some(answer));
         }
     }
 
     /// Accepts its part in a trade, unless that was planned with what no longer holds.
-    fn answer(&mut self, proposer: ContainerId, proposal: Proposal) -> Answer {
+    fn answer(&mut self, travel: &Travel, proposer: ContainerId, proposal: Proposal) -> Answer {
         let known = |(task, _): &(RequestId, Entry)| (*task, self.ledger.of(*task));
         let proposed = proposal.entries.iter().flatten();
         let entries = proposed
@@ -308,11 +319,11 @@ impl ExchangeAgent {
             Some(entries) => {
                 self.merge(&entries, self.links.find(proposer));
                 self.merge(&written, None);
-                self.take_route(proposal.route);
+                self.take_route(travel, proposal.route);
                 // Releases are gossiped anyway.
                 written.retain(|(_, entry)| !entry.is_free());
             }
-            None => self.pending = Some(self.pending_for(proposal.route, written.clone())),
+            None => self.pending = Some(self.pending_for(travel, proposal.route, written.clone())),
         }
         Answer {
             is_accepted: true,

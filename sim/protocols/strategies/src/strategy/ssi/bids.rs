@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use huddle_model::route::{Bidder, GrowingRoute, Insertion, OpenRoute, RouteObjective};
+use huddle_model::route::{Bidder, GrowingRoute, Insertion, OpenRoute, RouteObjective, Travel};
 use huddle_model::{ContainerId, RequestId};
 use serde::{Deserialize, Serialize};
 
@@ -46,12 +46,12 @@ impl Bids {
     }
 
     /// The robot's best bid in a round; `None` if no free task fits and adds anything.
-    pub fn in_round(&mut self, awards: &Awards, round: usize) -> Option<Award> {
+    pub fn in_round(&mut self, travel: &Travel, awards: &Awards, round: usize) -> Option<Award> {
         let is_on_the_way =
             |it: &Cache| it.rounds <= round && it.fingerprint == awards.fingerprint_of(it.rounds);
         let mut cache = match self.cache.take() {
             Some(cache) if is_on_the_way(&cache) => cache,
-            _ => self.cache_after(awards, round),
+            _ => self.cache_after(travel, awards, round),
         };
         for award in awards.iter().take(round).skip(cache.rounds) {
             if award.robot == self.robot
@@ -84,7 +84,7 @@ impl Bids {
         })
     }
 
-    fn cache_after(&self, awards: &Awards, rounds: usize) -> Cache {
+    fn cache_after(&self, travel: &Travel, awards: &Awards, rounds: usize) -> Cache {
         let mut free = self.bidder.tasks.clone();
         let mut own = Vec::new();
         for award in awards.iter().take(rounds) {
@@ -94,7 +94,7 @@ impl Bids {
                 own.insert(award.position, task);
             }
         }
-        let route = OpenRoute::new(self.objective, self.bidder.robot, own);
+        let route = OpenRoute::new(self.objective, travel, self.bidder.robot, own);
         Cache {
             rounds,
             fingerprint: awards.fingerprint_of(rounds),

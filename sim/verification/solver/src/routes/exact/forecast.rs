@@ -7,7 +7,8 @@
 //!
 //! The forecast errs towards searching. A walk only inserts tasks into routes, and so misses sets
 //! that need another order; and an estimate must exceed a limit by several standard errors. Without
-//! windows, ranges and capacities, all walks are alike, and the count is exact.
+//! windows, ranges and capacities, all walks are alike, and the count is exact. In a matrix with
+//! shortcuts, a subset need not be feasible; walks then miss further sets.
 
 use huddle_problem::model::Instance;
 use huddle_problem::model::route::{OpenRoute, RouteObjective, Score};
@@ -114,7 +115,9 @@ fn walk(instance: &Instance, groups: &[Group], most: f64, source: &mut ChaCha8Rn
     let mut routes = Vec::new();
     let mut choices = Vec::new();
     for (group, Group { robots, tasks }) in groups.iter().enumerate() {
-        let empty = |bidder: &Bidder| OpenRoute::new(RouteObjective::Distance, bidder.robot, []);
+        let empty = |bidder: &Bidder| {
+            OpenRoute::new(RouteObjective::Distance, &bidder.travel, bidder.robot, [])
+        };
         routes.push(robots.iter().map(empty).collect_vec());
         let tasks = (0..Set::BITS as u8).filter(|task| tasks >> task & 1 == 1);
         choices.extend(tasks.map(|task| Choice {

@@ -1,0 +1,220 @@
+//! A directed graph along whose edges robots travel.
+//!
+//! Robots may be anywhere, but they head for few places. So one search, backwards from a target,
+//! gives the shortest paths to it from all nodes. It runs when the first of them is asked for, and
+//! its result is kept.
+
+mod builder;
+mod tree;
+
+use std::collections::BTreeMap;
+use std::fmt;
+use std::ops::Range;
+use std::sync::OnceLock;
+
+use indexmap::IndexSet;
+use rustc_hash::FxBuildHasher;
+
+use crate::route::Place;
+pub use builder::MapBuilder;
+use tree::Tree;
+
+/// Nodes at places, and the edges between them. Nodes are numbered from 0, in the order of the file.
+/// From one node to another, there is at most one edge.
+pub struct Map {
+    names: IndexSet<Box<str>, FxBuildHasher>,
+    places: Vec<Place>,
+    has_coordinates: bool,
+    /// The edges into each node follow those into the one before it, from this position on.
+    first_incoming: Vec<u32>,
+    /// By edge, the node at which it starts, and its length.
+    sources: Vec<u32>,
+    lengths: Vec<f64>,
+    /// By the ends of a curved edge, its corners between them.
+    bends: BTreeMap<[u32; 2], Vec<Place>>,
+    /// The nodes of the largest strongly connected component, in ascending order.
+    core: Vec<u32>,
+    /// By target.
+    trees: Vec<OnceLock<Tree>>,
+}
+
+/// One direction of a street.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct MapEdge {
+    /// The node at which it starts.
+    pub from: u32,
+    /// The node at which it ends.
+    pub to: u32,
+    /// From 0. It may be more or less than the distance of its ends.
+    pub length: f64,
+}
+
+impl Map {
+    /// The most that the number of nodes, times the number of different places of robots and tasks,
+    /// may be. Each such pair takes 12 bytes.
+    pub const MAX_PAIRS: usize = 200_000_000;
+
+    /// The number of nodes.
+    pub fn node_count(&self) -> usize {
+        self.places.len()
+    }
+
+    /// The names of all nodes.
+    pub fn names(&self) -> impl ExactSizeIterator<Item = &str> + Clone {
+        self.names.iter().map(|name| &**name)
+    }
+
+    /// The name of a node.
+    pub fn name(&self, node: u32) -> &str {
+        &self.names[node as usize]
+    }
+
+    /// The node of a name.
+    pub fn find(&self, name: &str) -> Option<u32> {
+        self.names.get_index_of(name).map(|node| node as u32)
+    }
+
+    /// Where a node is.
+    #[inline]
+    pub fn place(&self, node: u32) -> Place {
+        self.places[node as usize]
+    }
+
+    /// Where all nodes are.
+    pub fn places(&self) -> &[Place] {
+        &self.places
+    }
+
+    /// Whether its nodes have coordinates. If not, all lie at the origin.
+    pub fn has_coordinates(&self) -> bool {
+        self.has_coordinates
+    }
+
+    /// The nodes of its largest strongly connected component, in ascending order: each of them can
+    /// be reached from each other one.
+    pub fn core(&self) -> &[u32] {
+        &self.core
+    }
+
+    /// All edges. A street with two directions has two.
+    pub fn edges(&self) -> impl Iterator<Item = MapEdge> {
+        (0..self.node_count() as u32).flat_map(|node| self.edges_into(node))
+    }
+
+    /// The edges that end at a node.
+    pub fn edges_into(&self, to: u32) -> impl Iterator<Item = MapEdge> {
+        self.incoming(to).map(move |edge| MapEdge {
+            from: self.sources[edge],
+            to,
+            length: self.lengths[edge],
+        })
+    }
+
+    /// The edge from one node to another, if there is one.
+    pub fn edge(&self, from: u32, to: u32) -> Option<MapEdge> {
+        self.edges_into(to).find(|edge| edge.from == from)
+    }
+
+    /// The corners of an edge between its ends; none if it is straight.
+    pub fn bends(&self, from: u32, to: u32) -> &[Place] {
+        self.bends.get(&[from, to]).map_or(&[], Vec::as_slice)
+    }
+
+    /// The corners of a path: its nodes, and the bends of its edges.
+    pub fn polyline(&self, path: &[u32]) -> Vec<Place> {
+        let mut corners = Vec::from_iter(path.first().map(|node| self.place(*node)));
+        for &[from, to] in path.array_windows() {
+            corners.extend(self.bends(from, to));
+            corners.push(self.place(to));
+        }
+        corners
+    }
+
+    /// The length of a shortest path; infinite if there is none. Each new target costs a search, and
+    /// 12 bytes for each node, so it should be the place of a robot or a task.
+    #[inline]
+    pub fn distance(&self, from: u32, to: u32) -> f64 {
+        self.tree(to).distance(from)
+    }
+
+    /// The nodes of a shortest path, with both its ends. It costs as much as its
+    /// [`distance`](Self::distance). The rest of a path is the path from any of its nodes.
+    pub fn path(&self, from: u32, to: u32) -> Option<Vec<u32>> {
+        self.tree(to).path(from)
+    }
+
+    /// The same path for a target that is needed only once, such as a random waypoint. The search
+    /// ends at `from`, and nothing is kept.
+    pub fn path_once(&self, from: u32, to: u32) -> Option<Vec<u32>> {
+        match self.trees[to as usize].get() {
+            Some(tree) => tree.path(from),
+            None => Tree::grow(self, to, Some(from)).path(from),
+        }
+    }
+
+    /// The node that is nearest to a point in a straight line, and its distance; of equally near
+    /// ones, the first. `places` are those of all nodes, perhaps in another projection. A node
+    /// outside the [core](Self::core) counts only within the `tolerance`, and heights count only if
+    /// the point has one.
+    pub fn nearest(
+        &self,
+        places: &[Place],
+        [x, y]: [f64; 2],
+        height: Option<f64>,
+        tolerance: f64,
+    ) -> (u32, f64) {
+        let distance = |place: &Place| place.distance(Place::new(x, y, height.unwrap_or(place.z)));
+        let mut nearest = (0, f64::INFINITY);
+        for node in &self.core {
+            let distance = distance(&places[*node as usize]);
+            if distance < nearest.1 {
+                nearest = (*node, distance);
+            }
+        }
+        if nearest.1 > tolerance
+            && self.core.len() < places.len()
+            && let Some(node) = places.iter().position(|it| distance(it) <= tolerance)
+        {
+            return (node as u32, distance(&places[node]));
+        }
+        nearest
+    }
+
+    /// The length of the longest edge, or the distance of the ends of an edge if that is more.
+    pub fn longest_edge(&self) -> f64 {
+        let length = |edge: MapEdge| {
+            let straight = self.place(edge.from).distance(self.place(edge.to));
+            edge.length.max(straight)
+        };
+        self.edges().map(length).fold(0.0, f64::max)
+    }
+
+    /// The number of edges, of which a street with two directions has two.
+    pub fn edge_count(&self) -> usize {
+        self.sources.len()
+    }
+
+    /// The number of targets whose shortest paths have been searched and kept.
+    pub fn searches(&self) -> usize {
+        self.trees.iter().filter_map(OnceLock::get).count()
+    }
+
+    #[inline]
+    fn tree(&self, target: u32) -> &Tree {
+        self.trees[target as usize].get_or_init(|| Tree::grow(self, target, None))
+    }
+
+    /// The positions of the edges into a node.
+    #[inline]
+    fn incoming(&self, node: u32) -> Range<usize> {
+        let node = node as usize;
+        self.first_incoming[node] as usize..self.first_incoming[node + 1] as usize
+    }
+}
+
+impl fmt::Debug for Map {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (nodes, edges) = (self.node_count(), self.edge_count());
+        write!(formatter, "a map of {nodes} nodes and {edges} edges")
+    }
+}

@@ -1,0 +1,242 @@
+//! Square tables of distances or times. A row has the trips from its place.
+//!
+//! ```text
+//! place,depot,a,b          depot,a,b          0,4,7
+//! depot,0,4,7              0,4,7              5,0,2
+//! a,5,0,2                  5,0,2              7,,0
+//! b,7,,0                   7,,0
+//! ```
+//!
+//! Names may stand above the columns, before the rows, at both or nowhere.
+
+use huddle_problem::diagnostic::quoted;
+use huddle_problem::wording::counted;
+use indexmap::IndexSet;
+use itertools::Itertools;
+
+use crate::import::scanner::ParseError;
+use crate::import::table::{Cell, CsvTable, check_closed, has_values, words};
+use crate::import::untyped;
+use crate::schema::calendar;
+
+/// The most rows. Distances and times then take 400 MB.
+pub const MAX_ROWS: usize = 5_000;
+
+/// The largest number in a cell. Sums stay finite.
+const MAX_NUMBER: f64 = 1e100;
+
+/// A square table.
+#[derive(Debug)]
+pub struct Square {
+    /// Those of its rows, and of its columns.
+    pub names: IndexSet<Box<str>>,
+    /// Whether the file has names, so that the rows are not just numbered.
+    pub is_named: bool,
+    /// Row by row; infinite where there is no way.
+    pub cells: Vec<f64>,
+}
+
+/// What the cells of a table are.
+#[derive(Clone, Copy, Debug)]
+pub enum Measure {
+    Distance,
+    /// Plain numbers are in a unit of this many seconds.
+    Time(f64),
+}
+
+/// A line below the first one. Only its first cell may be a name.
+struct Line<'t> {
+    first: Cell<'t>,
+    /// `None` where a cell is empty.
+    rest: Vec<Option<f64>>,
+}
+
+/// Reads a table into distances, or into seconds.
+pub fn parse(text: &str, measure: Measure) -> Result<Square, ParseError> {
+    let table = CsvTable::by_shape(text).without_margin();
+    let top = &table.header;
+    check_closed(top)?;
+    if table.width() > MAX_ROWS + 1 {
+        return Err(too_large(table.start()));
+    }
+    table.check_decimal_mark(&(0..table.width()).collect_vec())?;
+    let value = |cell: &Cell| read_cell(&table, cell, measure);
+    let mut lines = Vec::new();
+    for mut row in table.rows().filter(|row| has_values(row)) {
+        check_closed(&row)?;
+        if lines.len() == MAX_ROWS || has_values(row.get(MAX_ROWS + 1..).unwrap_or_default()) {
+            return Err(too_large(row[0].at));
+        }
+        row.truncate(MAX_ROWS + 1);
+        let rest = row[1..].iter().map(value).try_collect()?;
+        let first = row.swap_remove(0);
+        lines.push(Line { first, rest });
+    }
+    let Some(corner) = top.first() else {
+        return Err(ParseError::new(None, "the matrix has no rows"));
+    };
+
+    let is_name = |cell: &Cell| value(cell).is_err() && table.number(cell).is_none();
+    let headings = &top[..table.width().max(1)];
+    let has_row_names = if lines.iter().all(|line| is_name(&line.first)) && !lines.is_empty() {
+        true
+    } else if corner.text.is_empty() {
+        has_numbers_as_names(headings, &lines)?
+    } else {
+        is_name(corner) && headings.len() > lines.len()
+    };
+    let has_column_names = if has_row_names {
+        !is_name(corner) || headings[1..].iter().any(is_name) || are_alike(headings, &lines)
+    } else {
+        is_name(corner) || is_range_index(headings, &lines)
+    };
+
+    let mut column_names = None;
+    if has_column_names {
+        column_names = Some(unique(&headings[usize::from(has_row_names)..])?);
+    } else {
+        let rest = top[1..].iter().map(value).try_collect()?;
+        let first = corner.clone();
+        lines.insert(0, Line { first, rest });
+    }
+    let size = lines.len();
+    if let Some(names) = &column_names
+        && names.len() != size
+    {
+        return Err(not_square(
+            table.start(),
+            size,
+            "the header",
+            names.len(),
+            "name",
+        ));
+    }
+    let row_names = has_row_names.then(|| unique(lines.iter().map(|line| &line.first)));
+    let row_names = row_names.transpose()?;
+    let is_named = has_row_names || has_column_names;
+    let numbers = || (0..size).map(|row| row.to_string().into()).collect();
+    let names = column_names
+        .or_else(|| row_names.clone())
+        .unwrap_or_else(numbers);
+
+    let mut cells = vec![f64::INFINITY; size * size];
+    for (position, Line { first, mut rest }) in lines.into_iter().enumerate() {
+        let mut row = position;
+        if has_row_names {
+            row = names.get_index_of(&*first.text).ok_or_else(|| {
+                let message = format!("the row {} has no column of its name", quoted(&first.text));
+                let hint = crate::hint(&first.text, names.iter().map(|name| &**name));
+                ParseError {
+                    hint,
+                    ..ParseError::new(first.at, message)
+                }
+            })?;
+        } else {
+            rest.insert(0, value(&first)?);
+        }
+        while rest.len() > size && rest.last() == Some(&None) {
+            rest.pop();
+        }
+        if rest.len() != size {
+            return Err(not_square(first.at, size, "this one", rest.len(), "value"));
+        }
+        // Staying where it is takes a robot nothing, unless the table says otherwise.
+        rest[row].get_or_insert(0.0);
+        for (cell, value) in cells[row * size..].iter_mut().zip(rest) {
+            *cell = value.unwrap_or(f64::INFINITY);
+        }
+    }
+    Ok(Square {
+        names,
+        is_named,
+        cells,
+    })
+}
+
+/// The distance or the seconds in a cell; `None` if it is empty.
+fn read_cell(table: &CsvTable, cell: &Cell, measure: Measure) -> Result<Option<f64>, ParseError> {
+    let text = &*cell.text;
+    let number = match (table.number(cell), measure) {
+        (Some(number), Measure::Distance) => Some(number),
+        (Some(number), Measure::Time(unit)) => Some(number * unit),
+        _ if words::is_missing(text) => return Ok(None),
+        _ if untyped::is_infinite(text) && !text.starts_with('-') => return Ok(None),
+        (None, Measure::Time(_)) if !calendar::is_short_time(text) => calendar::elapsed(text),
+        (None, _) => None,
+    };
+    if let Some(number) = number.filter(|it| (0.0..=MAX_NUMBER).contains(it)) {
+        // The sign of -0 would upset the order of distances.
+        return Ok(Some(number.abs()));
+    }
+    let expected = match measure {
+        Measure::Distance => "a distance from 0",
+        Measure::Time(_) => "a time from 0, such as `90`, `90s` or `00:01:30`",
+    };
+    Err(ParseError::unexpected(cell.at, &quoted(text), expected)
+        .with_hint("leave a cell empty where there is no way"))
+}
+
+/// Whether the first line and the first column of a table with an empty corner are names. Otherwise
+/// the corner is part of an empty diagonal.
+fn has_numbers_as_names(top: &[Cell], lines: &[Line]) -> Result<bool, ParseError> {
+    let is_empty = |(row, line): (usize, &Line)| line.rest.get(row).is_none_or(Option::is_none);
+    if !lines.iter().enumerate().all(is_empty) {
+        return Ok(true);
+    }
+    if !are_alike(top, lines) {
+        return Ok(false);
+    }
+    let message = "the first row and the first column may be names, or the trips of a place";
+    Err(ParseError::new(top[0].at, message)
+        .with_hint("write `place` into the first cell if they are names, and else `0`"))
+}
+
+/// Whether the first line has the same cells as the first column.
+fn are_alike(top: &[Cell], lines: &[Line]) -> bool {
+    let columns: IndexSet<&str> = top[1..].iter().map(|cell| &*cell.text).collect();
+    let rows: IndexSet<&str> = lines.iter().map(|line| &*line.first.text).collect();
+    rows == columns && rows.len() == lines.len()
+}
+
+/// Whether a first line such as `0,1,2` numbers the columns of a square below it, as pandas does.
+fn is_range_index(top: &[Cell], lines: &[Line]) -> bool {
+    let mut numbered = top.iter().enumerate();
+    top.len() == lines.len()
+        && numbered.all(|(column, cell)| cell.text == column.to_string())
+        && matches!(lines[0].first.text.parse(), Ok(0.0))
+}
+
+/// The texts of some cells, which must all be different.
+fn unique<'c>(
+    cells: impl IntoIterator<Item = &'c Cell<'c>>,
+) -> Result<IndexSet<Box<str>>, ParseError> {
+    let mut names = IndexSet::new();
+    for Cell { at, text, .. } in cells {
+        if text.is_empty() {
+            return Err(ParseError::new(*at, "the name of a place is missing"));
+        }
+        if !names.insert(Box::from(&**text)) {
+            return Err(ParseError::new(
+                *at,
+                format!("duplicate place {}", quoted(text)),
+            ));
+        }
+    }
+    Ok(names)
+}
+
+fn not_square(at: usize, rows: usize, line: &str, count: usize, noun: &str) -> ParseError {
+    let message = format!(
+        "the matrix is not square: it has {}, but {line} has {}",
+        counted(rows as u64, "row"),
+        counted(count as u64, noun)
+    );
+    ParseError::new(at, message).with_hint("each place needs a row and a column")
+}
+
+fn too_large(at: usize) -> ParseError {
+    ParseError::new(
+        at,
+        format!("too many places in the matrix: the limit is {MAX_ROWS}"),
+    )
+}
