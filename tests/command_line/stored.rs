@@ -242,6 +242,21 @@ fn the_copy_of_a_scenario_with_a_file_of_robots_gives_the_same_run() {
 }
 
 #[test]
+fn an_earlier_run_is_no_dutch_auction_if_its_strategy_ignored_that_key() {
+    let place = released();
+    let mut stored = read_json(&place, &format!("{REQUEST}/summary.json"));
+    stored["auction"] = json!("dutch");
+    for (strategy, title) in [
+        ("coalition", "coalition, Dutch auction"),
+        ("ascending", "ascending"),
+    ] {
+        stored["strategy"] = json!(strategy);
+        let summary: huddle_sim::record::Summary = serde_json::from_value(stored.clone()).unwrap();
+        assert_eq!(summary.strategy_in_words(), title);
+    }
+}
+
+#[test]
 fn a_run_whose_table_is_now_read_differently_shows_its_recorded_reasons() {
     let scenario = "version: 1\nname: it\ncontainer: {file: robots.csv, range: 50}\n\
         request: {nodes: {leak: {type: t, x: 1, y: 0}}}\nmapping: {t: gas}\nroutes: {}\n";

@@ -128,7 +128,22 @@ impl<'de> Deserialize<'de> for Summary {
             let error = sections.parse::<JobsSummary>().err();
             return Err(D::Error::custom(damage("jobs", error)));
         }
+        summary.migrate_auction();
         Ok(summary)
+    }
+}
+
+impl Summary {
+    /// Until 0.3.0, `auction` was the key of the scenario, also if the strategy ignored that.
+    fn migrate_auction(&mut self) {
+        const RELEASES: [&str; 3] = ["0.1.0", "0.2.0", "0.3.0"];
+        const WITH_CLOCK: [&str; 4] = ["coalition", "classic", "classic_sync", "cbba"];
+        if RELEASES.contains(&&*self.version)
+            && !WITH_CLOCK.contains(&&*self.strategy)
+            && let Some(request) = self.request.as_mut().filter(|it| it.auction == "dutch")
+        {
+            "english".clone_into(&mut request.auction);
+        }
     }
 }
 
