@@ -155,3 +155,28 @@ fn a_heading_that_is_no_formula_gets_a_hint_that_can_be_pasted() {
 fn number(value: Option<&Value>) -> f64 {
     value.and_then(Value::number).unwrap_or(f64::NAN)
 }
+
+#[test]
+fn a_trace_with_an_unknown_unit_in_a_heading_is_refused() {
+    let scenario = |time: &str, x: &str, more: &str| {
+        format!(
+            "container: {{nodes: {{A: {{x: 0, y: 0}}}}}}\nclusters: {{leaders: [A]}}\n\
+             entities: {{cab: {{trace: {{file: a.csv, columns: {{time: '{time}', x: '{x}'{more}}}}}}}}}"
+        )
+    };
+    let table = |time: &str, x: &str| format!("{time},{x},y\n0,0,0\n9,1,0\n");
+    for (time, x, hint) in [
+        ("minutes_elapsed", "x", "`time_unit`"),
+        ("time (frames)", "x", "`time_unit`"),
+        ("time", "x_px", "rename the column"),
+        ("time", "km_east", "rename the column"),
+    ] {
+        assert_refused(&[&table(time, x)], &scenario(time, x, ""), &[hint]);
+    }
+    let (time, x) = ("minutes_elapsed", "east_km");
+    let found = plan(&[&table(time, x)], &scenario(time, x, ", time_unit: min"));
+    assert_eq!(
+        found.tables,
+        ["a.csv: 2 points; time minutes_elapsed (min), x east_km (km), y (m)"]
+    );
+}

@@ -19,7 +19,7 @@ use regex::Regex;
 use super::{NamedTrajectory, Plane};
 use huddle_scenario::import::scanner::ParseError;
 use huddle_scenario::import::table::units::{self, Quantity};
-use huddle_scenario::import::table::{CsvTable, check_closed, role_in};
+use huddle_scenario::import::table::{CsvTable, check_closed, has_values, role_in};
 use huddle_scenario::schema::calendar::{
     self, CALENDAR, check_short_time, lacks_date, may_be_serial_date, seconds_since, serial_dates,
 };
@@ -273,6 +273,28 @@ fn parse_clock_time(text: &str) -> Option<f64> {
     sum.filter(|_| (3..=4).contains(&parts.len()))
 }
 
+/// Refuses a column of numbers whose heading seems to state a unit, but none that is known.
+fn check_heading(table: &CsvTable, column: usize, quantity: Quantity) -> Result<(), ParseError> {
+    let heading = &table.header[column];
+    let first = table.rows().find(|row| has_values(row)).unwrap_or_default();
+    let has_numbers = first
+        .get(column)
+        .is_some_and(|it| table.number(it).is_some());
+    match units::doubt(&heading.text, quantity) {
+        Some(doubt) if has_numbers => {
+            let hint = match quantity {
+                Quantity::Time => "state it with `time_unit` under `columns`".to_owned(),
+                _ => format!(
+                    "rename the column, so that it ends in one of {}",
+                    quantity.listed()
+                ),
+            };
+            Err(ParseError::new(heading.at, doubt.message).with_hint(hint))
+        }
+        _ => Ok(()),
+    }
+}
+
 /// Refuses a column whose times may all be serial dates. Whole numbers are seconds, since no
 /// trajectory has just a point a day.
 fn check_serial_dates(table: &CsvTable, column: usize) -> Result<(), ParseError> {
@@ -393,7 +415,10 @@ impl TraceBuilder<'_> {
         if columns.time_unit.is_none() {
             match unit_of(time, Quantity::Time) {
                 Some(unit) => self.unit = unit.convert(1.0),
-                None => check_serial_dates(&table, time)?,
+                None => {
+                    check_heading(&table, time, Quantity::Time)?;
+                    check_serial_dates(&table, time)?;
+                }
             }
         }
         let is_on_earth = self.plane.is_on_earth();
@@ -402,6 +427,8 @@ impl TraceBuilder<'_> {
         // Degrees are below a thousand.
         if !self.plane.is_on_earth() {
             table.check_decimal_mark(&[time, one, other])?;
+            check_heading(&table, one, Quantity::Length)?;
+            check_heading(&table, other, Quantity::Length)?;
         }
         // The other columns that may have names. Each has its different names, and the position
         // among them for each point.

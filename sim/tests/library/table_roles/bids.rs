@@ -315,17 +315,99 @@ fn the_likelier_reading_is_offered_first() {
 }
 
 #[test]
+fn numbers_that_name_container_nodes_by_chance_decide_no_role() {
+    let mut random = ChaCha8Rng::seed_from_u64(165);
+    for _ in 0..scaled(300) {
+        let count = random.random_range(2..6);
+        // The bids use other ids than the container for some or all bidders, or use their names.
+        let listed = random.random_range(0..count);
+        let prefix = *["9", "firm"].choose(&mut random).unwrap();
+        let bidder = |number: usize| {
+            if number <= listed {
+                number.to_string()
+            } else {
+                format!("{prefix}{number}")
+            }
+        };
+        let pairs = iproduct!(1..=count, 1..=random.random_range(2..=count)).collect_vec();
+        let lot = *["Los", "tender", "listing"].choose(&mut random).unwrap();
+        let columns = vec![
+            (
+                "Firma".to_owned(),
+                pairs.iter().map(|it| bidder(it.0)).collect(),
+            ),
+            (
+                lot.to_owned(),
+                pairs.iter().map(|it| it.1.to_string()).collect(),
+            ),
+            ("amount".to_owned(), vec!["30".to_owned(); pairs.len()]),
+        ];
+        let table = shuffled(columns, &mut random);
+        let names = (1..=count).map(|it| it.to_string()).collect_vec();
+        assert_refused(&[&table], &scenario(&names, ""), &[]);
+    }
+}
+
+#[test]
 fn one_bid_of_each_bidder_on_numbered_lots_is_not_taken_for_a_matrix() {
-    let scenario = scenario(&["A", "B", "C"], "");
+    let mut random = ChaCha8Rng::seed_from_u64(165);
+    for _ in 0..scaled(300) {
+        let bidders = (0..random.random_range(3..8)).map(|it| format!("firm{it}"));
+        let bidders = bidders.collect_vec();
+        let (first, step) = *[(1, 1), (701, 1), (701, 83)].choose(&mut random).unwrap();
+        // Either bidders compete for a lot, or the lots are counted.
+        let lots = random.random_range(1..bidders.len() + usize::from(step == 1));
+        let has_days = lots < bidders.len() && first > 1 && random.random_bool(0.3);
+        let most = *[9, 600].choose(&mut random).unwrap();
+        let mut column = |cell: &dyn Fn(usize, usize) -> usize| {
+            let cells = (0..bidders.len()).map(|row| cell(row, random.random_range(1..most)));
+            cells.map(|it| it.to_string()).collect_vec()
+        };
+        let mut columns = vec![
+            (
+                "Paket".to_owned(),
+                column(&|row, _| first + step * (row % lots)),
+            ),
+            ("Netto".to_owned(), column(&|_, any| any)),
+        ];
+        if has_days {
+            columns.push(("Tage".to_owned(), column(&|_, any| 1 + any % 30)));
+        }
+        let table = shuffled(columns, &mut random);
+        let names = ["Firma"].into_iter().chain(bidders.iter().map(|it| &**it));
+        let rows = names.zip(table.lines());
+        let table = rows.map(|(name, row)| format!("{name},{row}")).join("\n");
+        let scenario = scenario(&bidders, "");
+        assert_refused(
+            &[&table],
+            &scenario,
+            &["{bids: [Firma, ", "{row_names: true}"],
+        );
+    }
+    let bidders = ["A", "B", "C"];
     for (lot, [one, other]) in [("RFQ", [1, 2]), ("RFQ", [701, 950]), ("Los", [1, 2])] {
         let table = format!("Supplier,{lot},Net\nA,{one},300\nB,{one},400\nC,{other},500\n");
         let key = format!("`layout: {{bids: [Supplier, {lot}, Net]}}`");
-        assert_refused(&[&table], &scenario, &[&key, "{row_names: true}"]);
+        assert_refused(
+            &[&table],
+            &scenario(&bidders, ""),
+            &[&key, "{row_names: true}"],
+        );
     }
-    for matrix in [
-        "firm,x,y\nA,1,3\nB,1,4\nC,2,5\n",
-        "firm,pen,car\nA,2,300\nB,2,400\nC,7,500\n",
+}
+
+#[test]
+fn a_matrix_shows_itself_by_its_lots_or_its_cells() {
+    let repeated = "firm,pen,car\nA,2,300\nB,2,400\nC,7,500\n";
+    for (matrix, keys) in [
+        (repeated, "layout: {row_names: true}"),
+        (repeated, "nodes: {pen: {type: lot}, car: {type: lot}}"),
+        ("firm,lot1,lot2\nA,1,3\nB,1,4\nC,2,5\n", ""),
+        ("firm,pen,car\nA,2,300\nB,4,400\nC,7,500\n", ""),
+        ("firm,x,y\nA,1.5,3.5\nB,1.5,4\nC,2,5\n", ""),
+        ("firm,x,y,z\nA,1,3,\nB,1,,2\nC,5,,4\n", ""),
     ] {
-        assert_eq!(bids_of(&plan(&[matrix], &scenario)).len(), 6);
+        let found = plan(&[matrix], &scenario(&["A", "B", "C"], keys));
+        assert_eq!(bids_of(&found).len(), 6, "{matrix}");
     }
 }

@@ -78,8 +78,10 @@ pub fn lay(at: &Cursor, builder: Option<&mut ContainerBuilder>, seed: u64) -> Op
         at.get("attribute")?
             .find(&message, source, builder.attributes())?;
         let quantity = Quantity::of(attribute).filter(|_| at.document().has("routes"));
-        let unit = unit_of(at, source, quantity, builder)?;
-        copy(at, builder, source, attribute, unit);
+        // After an error about the unit, a missing attribute would be a second one.
+        let unit = unit_of(at, source, quantity, builder);
+        copy(at, builder, source, attribute, unit.flatten());
+        unit?;
     } else {
         let value = at.each_entry().next()?;
         attributes::lay(builder, attribute, &overlay, seed)

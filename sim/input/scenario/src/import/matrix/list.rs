@@ -21,6 +21,9 @@ const SAMPLE_CELLS: usize = 10_000;
 /// A wider table is a matrix, unless `layout.bids` says otherwise.
 const MAX_COLUMNS: usize = 100;
 
+/// A table with more columns of numbers has only one bid in each row if a heading or a name says so.
+const MAX_UNNAMED_NUMBERS: usize = 4;
+
 /// The most readings that a hint offers.
 const MAX_OFFERED: usize = 4;
 
@@ -103,13 +106,25 @@ impl<'t> Column<'t> {
         }
     }
 
+    /// Whether its cells are whole numbers without a gap.
+    fn is_consecutive(&self) -> bool {
+        let has_no_gap = |(first, last): (f64, f64)| last - first + 1.0 == self.different as f64;
+        self.may_name && self.extremes.is_some_and(has_no_gap)
+    }
+
     /// Whether it counts 1, 1, 2 or the like, far below all numbers of the `other` column.
     fn is_numbering_beside(&self, other: &Self) -> bool {
         let (Some((first, last)), Some((least, _))) = (self.extremes, other.extremes) else {
             return false;
         };
-        let is_consecutive = last - first + 1.0 == self.different as f64;
-        self.has_repeats && first >= 1.0 && last > first && is_consecutive && least > 10.0 * last
+        let counts = self.is_consecutive() && first >= 1.0 && last > first;
+        self.has_repeats && counts && least > 10.0 * last
+    }
+
+    /// Whether all its numbers are below those of the `other` column, or all above.
+    fn is_apart_from(&self, other: &Self) -> bool {
+        let ranges = self.extremes.zip(other.extremes);
+        ranges.is_some_and(|(own, other)| own.1 < other.0 || other.1 < own.0)
     }
 
     fn has_only_bidders(&self) -> bool {
@@ -251,15 +266,7 @@ fn may_be_list(columns: &[Column]) -> bool {
     if names > 1 && columns.iter().any(Column::is_headed_as_values) {
         return true;
     }
-    // Of two columns of scores, one may number the lots of the other.
-    let suggests_lots = |it: &Column| it.is_headed_as_lots() || it.is_headed_as_references();
-    let numbers_lots = |lots: &Column, values: &Column| {
-        lots.may_name
-            && (suggests_lots(lots) && !suggests_lots(values) || lots.is_numbering_beside(values))
-    };
-    if let Some([one, other]) = columns.iter().filter(|it| !it.is_label).collect_array()
-        && (numbers_lots(one, other) || numbers_lots(other, one))
-    {
+    if may_number_lots(&columns.iter().filter(|it| !it.is_label).collect_vec()) {
         return true;
     }
     // Bidders in a column that a matrix would take for scores may also be chance.
@@ -268,6 +275,31 @@ fn may_be_list(columns: &[Column]) -> bool {
         && !first.has_words
         && !columns.iter().any(names_rows)
         && columns.iter().any(Column::has_only_bidders)
+}
+
+/// Whether one of the columns that a matrix would take for `scores` may have the numbers of lots.
+fn may_number_lots(scores: &[&Column]) -> bool {
+    let stems = scores
+        .iter()
+        .map(|it| it.heading.trim_end_matches(char::is_numeric));
+    let is_series = stems.dedup().count() == 1;
+    if is_series || scores.len() > MAX_UNNAMED_NUMBERS {
+        return false;
+    }
+    let suggests_lots = |it: &Column| it.is_headed_as_lots() || it.is_headed_as_references();
+    let may_name = |it: &&&Column| it.may_name && !words::is_total(it.heading);
+    scores.iter().filter(may_name).any(|lots| {
+        let others = || scores.iter().filter(|it| it.position != lots.position);
+        let is_only_headed = suggests_lots(lots) && !others().any(|it| suggests_lots(it));
+        // Among more columns of scores, one has repeats in most matrices.
+        let has_cells_of_lots = if scores.len() == 2 {
+            lots.has_repeats || lots.different > 2 && lots.is_consecutive()
+        } else {
+            lots.has_repeats && others().all(|it| lots.is_apart_from(it))
+                || others().any(|it| lots.is_numbering_beside(it))
+        };
+        is_only_headed || has_cells_of_lots
+    })
 }
 
 /// Keeps the candidates that pass a test, if any does.
@@ -320,10 +352,17 @@ fn bidders<'c, 't>(names: &[&'c Column<'t>], known: Known) -> Vec<&'c Column<'t>
     prefer(&mut candidates, |it| it.has_words && it.bidders > 0);
     prefer(&mut candidates, |it| it.is_headed(&["bidder"]));
     prefer(&mut candidates, |it| it.is_key_of_bidders && it.bidders > 0);
-    // Numbers may name container nodes by chance, so they do not overrule a heading.
-    prefer(&mut candidates, |it| {
-        it.bidders > 0 || it.is_headed_as_bidders()
-    });
+    // Numbers may name container nodes by chance, so they do not overrule a heading. Those that count
+    // from 0 or 1 do so often, and need a heading even to rule out a column without any container node.
+    let is_telling = |it: &&Column| {
+        let is_counted = (it.extremes).is_some_and(|(least, _)| least <= known.bidders as f64);
+        let has_lots_beside =
+            !it.is_headed_as_lots() && names.iter().any(|it| it.is_headed_as_lots());
+        it.is_headed_as_bidders() || it.bidders > 0 && (!is_counted || has_lots_beside)
+    };
+    if candidates.iter().any(is_telling) {
+        candidates.retain(|it| it.bidders > 0 || it.is_headed_as_bidders());
+    }
     prefer(&mut candidates, |it| !it.has_lots || it.has_only_bidders());
     prefer(&mut candidates, |it| !it.is_headed(&["lot", "item"]));
 
@@ -333,15 +372,6 @@ fn bidders<'c, 't>(names: &[&'c Column<'t>], known: Known) -> Vec<&'c Column<'t>
         prefer(&mut candidates, |it| {
             it.is_headed_as_bidders() && (it.bidders > 0 || !has_any_bidders)
         });
-    }
-    // It is no chance if one column has all container nodes, and the others cannot be bidders. A few
-    // unknown names do not rule a column out, since they may be stale.
-    let is_possible = |it: &&&Column| 2 * it.bidders >= it.different || it.is_headed_as_bidders();
-    if let Ok(only) = candidates.iter().filter(is_possible).exactly_one()
-        && only.has_only_bidders()
-        && only.bidders == known.bidders
-    {
-        return vec![*only];
     }
     let rank = |it: &Column| {
         (
