@@ -151,7 +151,7 @@ function showMetrics() {
 }
 
 /** What the inspector shows, and since when. An empty key forces an update. */
-export const INSPECTED = { key: "", at: 0 };
+export const INSPECTED = { key: "", at: 0, isPressed: false };
 
 /**
  * Shows the details if they have changed; while the replay plays, a few times a
@@ -162,6 +162,7 @@ function inspect(time) {
   const panel = byId("inspector");
   if (
     key === INSPECTED.key ||
+    INSPECTED.isPressed ||
     (CLOCK.playing && performance.now() - INSPECTED.at < 250)
   ) {
     return;
@@ -173,6 +174,42 @@ function inspect(time) {
   if (hadFocus) {
     panel.focus({ preventScroll: true });
   }
+}
+
+/**
+ * Keeps the inspector as it is while a button of the pointer is down in it. A
+ * link that is replaced between press and release would get no click.
+ */
+function holdInspectorWhilePressed() {
+  byId("inspector").addEventListener("pointerdown", (event) => {
+    // A context menu takes the release of any other button.
+    INSPECTED.isPressed = event.button === 0 && !event.ctrlKey;
+  });
+  for (const end of ["pointerup", "pointercancel", "blur"]) {
+    window.addEventListener(end, () => {
+      if (INSPECTED.isPressed) {
+        INSPECTED.isPressed = false;
+        requestRepaint();
+      }
+    });
+  }
+}
+
+/**
+ * Lets a click on the map select what was there at the press, since a robot has
+ * moved on by the release.
+ *
+ * @param {HTMLCanvasElement} canvas
+ */
+function selectOnClick(canvas) {
+  let pressed = null;
+  canvas.addEventListener("pointerdown", (event) => {
+    pressed = VIEWER.hit(event.offsetX, event.offsetY);
+  });
+  canvas.addEventListener("click", (event) => {
+    select(pressed ?? VIEWER.hit(event.offsetX, event.offsetY));
+    pressed = null;
+  });
 }
 
 function paint() {
@@ -384,9 +421,8 @@ function bindFrame() {
     canvas.style.cursor = target ? "pointer" : "";
     return target ? VIEWER.tooltip(target) : "";
   });
-  canvas.addEventListener("click", (event) =>
-    select(VIEWER.hit(event.offsetX, event.offsetY)),
-  );
+  selectOnClick(canvas);
+  holdInspectorWhilePressed();
   document.addEventListener("keydown", (event) => {
     const { target } = event;
     const isTime = target === byId("time");
