@@ -6,7 +6,7 @@ use huddle_missions::log::VisitOutcome;
 use huddle_record::Recording;
 use itertools::Itertools;
 
-use super::record::{ChannelRow, MissionRecord, Progress, RobotRecord, VisitRecord};
+use super::record::{ChannelRow, MissionRecord, Progress, RobotRecord};
 use super::screen;
 use crate::axis::Axis;
 use crate::geometry::{Area, Point, point};
@@ -39,7 +39,7 @@ fn begin<'a>(
     reading: &str,
 ) -> Option<(&'a MissionRecord, Scene)> {
     let summary = &recording.summary;
-    let title = screen::result(&summary.sections.get()?);
+    let title = screen::result(summary, &summary.sections.get()?);
     let which = format!(
         "{} · {} · seed {} · {}",
         summary.scenario,
@@ -71,7 +71,7 @@ fn draw_cross(scene: &mut Scene, at: Point, size: f64) {
     }
 }
 
-/// A wait is a hollow bar, and work a solid one.
+/// The wait for a team is a hollow bar, and work a solid one.
 fn draw_wait(scene: &mut Scene, bar: Area) {
     let Area {
         left,
@@ -326,11 +326,6 @@ fn visits(recording: &Recording, width: f64) -> Option<Scene> {
         Area::new(from.x, from.y - 6.0, to.x.max(from.x + 1.5), to.y + 6.0)
     };
 
-    let is_wait_for_team = |visit: &VisitRecord| {
-        mission.tasks[visit.task].robots > 1
-            && visit.started_ms.unwrap_or(visit.ended_ms) > visit.arrived_ms
-    };
-
     for (number, robot) in robots.iter().enumerate() {
         for (from, to) in &robot.outages {
             scene.fill(
@@ -363,9 +358,13 @@ fn visits(recording: &Recording, width: f64) -> Option<Scene> {
             at(visit.robot, visit.started_ms.unwrap_or(visit.ended_ms)),
             at(visit.robot, visit.ended_ms),
         );
-        if is_wait_for_team(visit) {
-            let from = at(visit.robot, visit.arrived_ms);
-            let until = at(visit.robot, visit.started_ms.unwrap_or(visit.ended_ms));
+        let [for_window, for_team] = mission.waits(visit);
+        if !for_window.is_empty() {
+            let ends = [for_window.start, for_window.end].map(|time| at(visit.robot, time));
+            scene.dashes(ends, 2.0, 1.2, style::MUTED);
+        }
+        if !for_team.is_empty() {
+            let [from, until] = [for_team.start, for_team.end].map(|time| at(visit.robot, time));
             draw_wait(
                 &mut scene,
                 Area::new(from.x, from.y - 6.0, until.x, until.y + 6.0),
@@ -389,7 +388,14 @@ fn visits(recording: &Recording, width: f64) -> Option<Scene> {
             style::FRAME,
         );
     });
-    if mission.visits.iter().any(is_wait_for_team) {
+    let waits = || mission.visits.iter().map(|visit| mission.waits(visit));
+    if waits().any(|[for_window, _]| !for_window.is_empty()) {
+        legend.add("waits for the window", 28.0, |scene, key| {
+            let ends = [key.left, key.right].map(|x| point(x, key.centre().y));
+            scene.dashes(ends, 2.0, 1.2, style::MUTED);
+        });
+    }
+    if waits().any(|[_, for_team]| !for_team.is_empty()) {
         legend.add("waits for its team", 28.0, |scene, key| {
             let middle = key.centre().y;
             draw_wait(

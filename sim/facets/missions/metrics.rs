@@ -36,6 +36,13 @@ const OUTCOME: Group = Group {
             "how many tasks are not done; if the mission is `exhausted`, only those that have appeared",
         )
         .blessed(),
+        metric(
+            "tasks_expired",
+            "tasks expired",
+            Count,
+            Less,
+            "how many of the missed tasks had a window that closed before the run ended",
+        ),
         main(
             "duplicate_visits",
             "duplicate visits",
@@ -63,10 +70,19 @@ const OUTCOME: Group = Group {
             "mean wait for a team",
             Milliseconds,
             Less,
-            "the mean milliseconds from the arrival of a member until its team starts a task that \
-             it completes",
+            "the mean milliseconds for which a member waits for the rest of its team while the \
+             window is open, at the tasks that it completes",
         )
         .or_none("no team has done a task"),
+        metric(
+            "window_wait_ms",
+            "mean wait for a window",
+            Milliseconds,
+            Less,
+            "the mean milliseconds for which a robot waits for the window to open, at the tasks \
+             that it completes",
+        )
+        .or_none(NONE_DONE),
         main(
             "transmissions",
             "transmissions",

@@ -16,6 +16,7 @@ pub mod record;
 mod results;
 mod screen;
 mod tables;
+mod undone;
 
 use std::io::{self, Write};
 use std::path::Path;
@@ -110,7 +111,7 @@ impl Results for Missions {
     fn begin(&self, run: &Run, recording: &mut Recording) {
         let briefing = Briefing::of(run);
         let log = MissionLog::new(briefing);
-        let summary = results::summarise(briefing, &log);
+        let summary = results::summarise(briefing, &log, run);
         recording.summary.sections.add(&summary);
         recording.sections.insert(record_so_far(run, &log));
     }
@@ -120,7 +121,9 @@ impl Results for Missions {
             return;
         };
         let briefing = Briefing::of(&outcome.run);
-        summary.sections.add(&results::summarise(briefing, log));
+        summary
+            .sections
+            .add(&results::summarise(briefing, log, &outcome.run));
         summary
             .invariants
             .extend(invariants::check(briefing, log, outcome));
@@ -171,12 +174,8 @@ impl Presentation for Missions {
         };
         outline.method.push(summary.strategy_in_words());
         outline.size.push(counted(mission.tasks, "task"));
-        outline.result = screen::result(&mission);
-        if mission.tasks_missed > 0 {
-            // Robots that were stopped have not failed.
-            let state = if summary.partial { "open" } else { "missed" };
-            outline.pending = Some(format!("{} {state}", counted(mission.tasks_missed, "task")));
-        }
+        outline.result = screen::result(summary, &mission);
+        outline.pending = screen::pending(summary, &mission);
     }
 
     fn result_rows(&self, run: &Shown, rows: &mut Rows) {

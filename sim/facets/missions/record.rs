@@ -1,6 +1,7 @@
 //! What a run records of a mission, apart from its tables. Times are in milliseconds, and robots and
 //! tasks are given by their positions in the container and the request.
 
+use std::ops::Range;
 use std::path::Path;
 
 use huddle_missions::log::VisitOutcome;
@@ -21,6 +22,9 @@ pub struct MissionSummary {
     pub tasks_done: u64,
     /// Those that have appeared and are not done.
     pub tasks_missed: u64,
+    /// Those among them whose window has closed; `None` in a run of 0.3.0.
+    #[serde(default)]
+    pub tasks_expired: Option<u64>,
     /// Each task that is not done, with the reason.
     #[serde(default, skip_serializing_if = "IndexMap::is_empty")]
     pub not_done: IndexMap<String, String>,
@@ -39,10 +43,14 @@ pub struct MissionSummary {
     pub reward: f64,
     /// The time from the appearance of a task until it is done.
     pub task_wait_ms: Option<Quantiles>,
-    /// The mean time from the arrival of a member until its team starts; `None` if no team has done a
-    /// task.
+    /// The mean time for which a member waits for its team while the window is open; `None` if no team
+    /// has done a task.
     #[serde(default)]
     pub team_wait_ms: Option<f64>,
+    /// The mean time for which a robot waits for the window of a task that it does; `None` if no task
+    /// is done.
+    #[serde(default)]
+    pub window_wait_ms: Option<f64>,
     /// Messages, of which one to all neighbours counts once.
     pub transmissions: u64,
     /// The most of them that any one node has sent; `None` in a run of 0.2.0.
@@ -150,6 +158,9 @@ pub struct TaskRecord {
     pub types: IndexMap<String, usize>,
     /// When it begins to exist.
     pub appears_ms: f64,
+    /// When its window opens.
+    #[serde(default)]
+    pub opens_ms: f64,
     /// When it was done, or expired.
     pub closed_ms: Option<f64>,
     /// The robot that did it; of a team, the last to come.
@@ -175,6 +186,9 @@ pub struct VisitRecord {
     pub ended_ms: f64,
     /// What came of it.
     pub outcome: VisitOutcome,
+    /// Whether the robot is still there at the end of the record.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_under_way: bool,
     /// Why it was made, if it is a duplicate visit. Runs of 0.2.0 lack that.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub duplicate: Option<Duplicate>,
@@ -255,7 +269,8 @@ impl MissionRecord {
             times.extend(chain([&mut cut.from_ms], &mut cut.until_ms));
         }
         for task in &mut self.tasks {
-            times.extend(chain([&mut task.appears_ms], &mut task.closed_ms));
+            let beginnings = [&mut task.appears_ms, &mut task.opens_ms];
+            times.extend(chain(beginnings, &mut task.closed_ms));
         }
         for visit in &mut self.visits {
             let ends = [&mut visit.arrived_ms, &mut visit.ended_ms];
@@ -310,6 +325,17 @@ impl MissionRecord {
             waypoints.map(|[_, x, y, _]| (*x, *y)),
             self.tasks.iter().map(|task| (task.x, task.y))
         )
+    }
+
+    /// When the robot of a visit waits for the window, and when for its team; each may be empty.
+    pub(super) fn waits(&self, visit: &VisitRecord) -> [Range<f64>; 2] {
+        let task = &self.tasks[visit.task];
+        let until = visit.started_ms.unwrap_or(visit.ended_ms);
+        let opens = match task.robots {
+            1 => until,
+            _ => task.opens_ms.max(visit.arrived_ms).min(until),
+        };
+        [visit.arrived_ms..opens, opens..until]
     }
 
     /// The visits of tasks that another robot had taken or done.

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use huddle_missions::Briefing;
-use huddle_missions::log::{MissionLog, Obstacle, Visit, VisitOutcome};
+use huddle_missions::log::{MissionLog, Visit, VisitOutcome};
 use huddle_problem::model::order::OrderItems;
-use huddle_problem::model::route::{Route, Team};
+use huddle_problem::model::route::Team;
 use huddle_problem::model::{ContainerId, RequestId};
 use huddle_problem::plan::Nanos;
 use huddle_problem::run::Run;
@@ -15,13 +15,13 @@ use itertools::Itertools;
 use super::record::{
     ChannelRow, Cut, MissionRecord, MissionSummary, Progress, RobotRecord, TaskRecord, VisitRecord,
 };
-use crate::routes::limits::RouteLimits;
+use super::undone;
 use crate::{milliseconds, percentile};
 
 /// About so many tasks of all planned routes together are recorded for the replay.
 const MAX_PLANNED: usize = 200_000;
 
-pub fn summarise(briefing: &Briefing, log: &MissionLog) -> MissionSummary {
+pub fn summarise(briefing: &Briefing, log: &MissionLog, run: &Run) -> MissionSummary {
     let instance = &briefing.instance;
     let count = |outcome| {
         log.visits
@@ -54,24 +54,24 @@ pub fn summarise(briefing: &Briefing, log: &MissionLog) -> MissionSummary {
     let waits = log.tasks_done().map(wait);
     let waits = waits.ordered_by(f64::total_cmp).collect_vec();
     let quantiles = percentile(&waits, 50).zip(percentile(&waits, 99));
-    let undone = log.undone.iter().map(|(task, obstacle)| {
-        let name = instance.request.name(*task);
-        let reason = match log.standstills.iter().find(|it| it.task == *task) {
-            Some(standstill) => standstill.describe(instance),
-            None if *obstacle == Obstacle::OutOfReach => why_out_of_reach(briefing, *task),
-            None => reason(*obstacle).to_owned(),
-        };
-        (name.to_owned(), reason)
-    });
     let done = waits.len() as u64;
+    let closings = closings(briefing, log).into_iter().flatten();
+    let expired = closings.filter(|it| it.done_by.is_none()).count();
+    // A robot that comes early would wait for the window even with its whole team.
+    let ready = |visit: &Visit| {
+        visit
+            .arrived
+            .max(briefing.tasks[visit.task.index()].earliest)
+    };
+    let window_waits = log.done().map(|visit| ready(visit) - visit.arrived);
     let members = log.done().filter(|visit| briefing.needs_team(visit.task));
-    let team_waits = members.filter_map(|it| Some(milliseconds(it.started? - it.arrived)));
-    let team_waits = team_waits.collect_vec();
+    let team_waits = members.filter_map(|visit| Some(visit.started? - ready(visit)));
     MissionSummary {
         tasks: briefing.tasks.len() as u64,
         tasks_done: done,
         tasks_missed: due.saturating_sub(done),
-        not_done: undone.collect(),
+        tasks_expired: Some(expired as u64),
+        not_done: undone::reasons(briefing, log, run),
         duplicate_visits: count(VisitOutcome::Duplicate),
         late_visits: count(VisitOutcome::Late),
         makespan_ms: log.makespan.map(|ends| milliseconds(ends - start)),
@@ -87,8 +87,8 @@ pub fn summarise(briefing: &Briefing, log: &MissionLog) -> MissionSummary {
             p99,
             mean: waits.iter().sum::<f64>() / waits.len() as f64,
         }),
-        team_wait_ms: (!team_waits.is_empty())
-            .then(|| team_waits.iter().sum::<f64>() / team_waits.len() as f64),
+        team_wait_ms: mean_ms(team_waits),
+        window_wait_ms: mean_ms(window_waits),
         transmissions: log.transmissions,
         most_transmissions: log.radio.transmissions_by_node.iter().copied().max(),
         transmitted_bytes: Some(log.radio.transmitted_bytes),
@@ -98,41 +98,9 @@ pub fn summarise(briefing: &Briefing, log: &MissionLog) -> MissionSummary {
     }
 }
 
-/// Which limit keeps each robot from a task, even without any other.
-fn why_out_of_reach(briefing: &Briefing, task: RequestId) -> String {
-    let problem = &briefing.instance;
-    let alone = problem.container.nodes().filter_map(|node| {
-        let valued = briefing.task(problem.container.host(node), task)?;
-        Some((
-            node,
-            Route::new(briefing.travel(), briefing.robot(node)?, [valued]),
-        ))
-    });
-    let why = RouteLimits { problem }.why_infeasible(task, alone);
-    why.unwrap_or_else(|| reason(Obstacle::OutOfReach).to_owned())
-}
-
-fn reason(obstacle: Obstacle) -> &'static str {
-    match obstacle {
-        Obstacle::NotAppeared => "had not appeared when the run ended",
-        Obstacle::NoBid => {
-            "no robot bids: its type, `only`, a condition, its capacity or resources rule it out, \
- or a formula needs an attribute that it lacks"
-        }
-        Obstacle::Worthless => "no robot bids more than 0, so there is no reward to gain",
-        Obstacle::OutOfReach => "out of reach from the start, by a window, a shift or `max_length`",
-        Obstacle::OutsideArea => "never discovered, and out of sight from `mission.area`",
-        Obstacle::Undiscovered => "never discovered: no robot came within `mission.sensing`",
-        Obstacle::Expired => "expired before a robot had done the work",
-        Obstacle::Down => "the robots that could do the work are down",
-        Obstacle::UsedUp => "no robot that is up has enough resources left",
-        Obstacle::NoLongerInReach => "no longer in reach, by a window, a shift or `max_length`",
-        Obstacle::TooFewRobots => {
-            "too few robots for its team are up, within reach, and have enough resources left"
-        }
-        Obstacle::NotTaken => "within reach, but no robot that could do the work has taken it on",
-        Obstacle::Planned => "still on the route of a robot when the run ended",
-    }
+fn mean_ms(times: impl Iterator<Item = Nanos>) -> Option<f64> {
+    let times = times.map(milliseconds).collect_vec();
+    (!times.is_empty()).then(|| times.iter().sum::<f64>() / times.len() as f64)
 }
 
 pub fn record(briefing: &Briefing, log: &MissionLog, run: &Run) -> MissionRecord {
@@ -145,16 +113,18 @@ pub fn record(briefing: &Briefing, log: &MissionLog, run: &Run) -> MissionRecord
         robots: briefing.teams[id.index()].size(),
         types: types(&briefing.teams[id.index()]).collect(),
         appears_ms: milliseconds(briefing.appearances[id.index()]),
+        opens_ms: milliseconds(briefing.tasks[id.index()].earliest),
         closed_ms: closing.map(|it| milliseconds(it.at)),
         done_by: closing.and_then(|it| it.done_by).map(ContainerId::index),
     };
-    let visit = |visit: &Visit| VisitRecord {
+    let visit = |(position, visit): (usize, &Visit)| VisitRecord {
         task: visit.task.index(),
         robot: visit.robot.index(),
         arrived_ms: milliseconds(visit.arrived),
         started_ms: visit.started.map(milliseconds),
         ended_ms: milliseconds(visit.ended),
         outcome: visit.outcome,
+        is_under_way: log.under_way.contains(&position),
         duplicate: None,
     };
     let mut fixed_links = Vec::new();
@@ -179,7 +149,7 @@ pub fn record(briefing: &Briefing, log: &MissionLog, run: &Run) -> MissionRecord
             .zip(&closings)
             .map(task)
             .collect(),
-        visits: log.visits.iter().map(visit).collect(),
+        visits: log.visits.iter().enumerate().map(visit).collect(),
         progress: progress(briefing, log, &closings),
         channel: channel_load(log),
     }
@@ -311,6 +281,9 @@ fn closings(briefing: &Briefing, log: &MissionLog) -> Vec<Option<Closing>> {
             (VisitOutcome::Interrupted, Some(closing)) => closing.at = closing.at.max(visit.ended),
             _ => {}
         }
+    }
+    for visit in &log.under_way {
+        closings[log.visits[*visit].task.index()] = None;
     }
     closings
 }

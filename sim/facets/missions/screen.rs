@@ -1,6 +1,7 @@
 //! A mission on the screen of a run.
 
 use huddle_problem::metric::Unit;
+use huddle_problem::outcome::Verdict;
 use huddle_problem::wording::list;
 use huddle_record::Summary;
 use huddle_screen::console::printable;
@@ -14,18 +15,44 @@ use super::record::MissionSummary;
 const MAX_NAMES: usize = 5;
 
 /// The result in one line.
-pub fn result(mission: &MissionSummary) -> String {
+pub fn result(summary: &Summary, mission: &MissionSummary) -> String {
     format!(
         "{}, with a distance of {} and {}",
-        tasks(mission),
+        tasks(summary, mission),
         Unit::Number.text(mission.distance),
         counted(mission.duplicate_visits, "duplicate visit")
     )
 }
 
-fn tasks(mission: &MissionSummary) -> String {
+/// The tasks that are not done, if there are any.
+pub fn pending(summary: &Summary, mission: &MissionSummary) -> Option<String> {
+    if mission.tasks_missed == 0 {
+        return None;
+    }
+    let missed = counted(mission.tasks_missed, "task");
+    if !summary.partial {
+        return Some(format!("{missed} missed"));
+    }
+    // Robots that were stopped have not failed at the tasks that are still open.
+    Some(match mission.tasks_expired {
+        None => format!("{missed} not done"),
+        Some(0) => format!("{missed} open"),
+        Some(expired) if expired >= mission.tasks_missed => format!("{missed} expired"),
+        Some(expired) => format!(
+            "{} open and {} expired",
+            counted(mission.tasks_missed - expired, "task"),
+            count(expired)
+        ),
+    })
+}
+
+fn tasks(summary: &Summary, mission: &MissionSummary) -> String {
+    // Runs of 0.3.0 have a makespan even if they were cut short.
+    let is_completed = summary.verdict == Verdict::Completed.name() && !summary.partial;
     let after = match mission.makespan_ms {
-        Some(makespan) if mission.tasks_done > 0 => format!(" after {}", milliseconds(makespan)),
+        Some(makespan) if is_completed && mission.tasks_done > 0 => {
+            format!(" after {}", milliseconds(makespan))
+        }
         _ => String::new(),
     };
     format!(
@@ -50,7 +77,7 @@ fn undone(mission: &MissionSummary) -> Vec<String> {
 }
 
 pub fn add_rows(rows: &mut Rows, summary: &Summary, mission: &MissionSummary) {
-    rows.add("mission", [tasks(mission)]);
+    rows.add("mission", [tasks(summary, mission)]);
     rows.add("not done", undone(mission));
     let waits = mission.task_wait_ms.as_ref().map(|wait| {
         format!(
@@ -63,6 +90,14 @@ pub fn add_rows(rows: &mut Rows, summary: &Summary, mission: &MissionSummary) {
     let waits = mission.team_wait_ms.map(milliseconds);
     let waits = waits.map(|wait| format!("{wait} on average for each member"));
     rows.add("teams wait", waits);
+    let waits = mission.window_wait_ms.filter(|wait| *wait > 0.0);
+    let waits = waits.map(|it| {
+        format!(
+            "robots wait {} on average for one to open",
+            milliseconds(it)
+        )
+    });
+    rows.add("windows", waits);
     let [all, longest] =
         [mission.distance, mission.longest_distance].map(|it| Unit::Number.text(it));
     rows.add(

@@ -49,6 +49,11 @@ impl RouteLimits<'_> {
         (!reasons.is_empty()).then(|| reasons + &only_if(is_timed, self.times_of(task)))
     }
 
+    /// What rules out the route of one robot, which has only one task; `None` if nothing does.
+    pub fn why_not(&self, node: ContainerId, route: &Route) -> Option<String> {
+        Some(self.miss(node, route)?.words)
+    }
+
     /// What a robot misses on a route with only one task; `None` if nothing.
     fn miss(&self, node: ContainerId, route: &Route) -> Option<Miss> {
         let name = self.problem.container.name(node);
@@ -122,7 +127,7 @@ impl RouteLimits<'_> {
     }
 
     /// A time on the clock of the scenario.
-    fn moment(&self, time: Nanos) -> String {
+    pub fn moment(&self, time: Nanos) -> String {
         if self.problem.start_of_routes() > 0 {
             clock_text(time as f64 / SECOND as f64)
         } else if time == 0 {

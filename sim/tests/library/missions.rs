@@ -7,6 +7,7 @@ mod magnitudes;
 mod planned;
 mod radio;
 mod random;
+mod reasons;
 mod searching;
 mod teams;
 

@@ -26,12 +26,19 @@ import {
   teamText,
 } from "huddle/mission.js";
 import { RUN, SELECTION } from "huddle/run.js";
+import { CLOCK } from "huddle/time.js";
 import { ZOOM, tallestMap, zoomed } from "huddle/zoom.js";
 
 /** More robots are not named while the whole map is shown. */
 const MAX_NAMED = 20;
 
 const BORDER = 24;
+
+/** A click so many pixels from the middle of a mark hits it. */
+const REACH = 8;
+
+/** The radius of a task at which a robot is, which would cover it otherwise. */
+const HALO = 15;
 
 /** The share of a cut link that is left at each end. */
 const STUB = 0.3;
@@ -60,7 +67,7 @@ const LAYOUT = {
   /** Where the origin is while the whole map is shown. */
   origin: [0, 0],
   robots: /** @type {[number, number][]} */ ([]),
-  tasks: /** @type {(number[] | null)[]} */ ([]),
+  tasks: /** @type {({at: number[], reach: number} | null)[]} */ ([]),
 };
 
 /** @param {number[]} place */
@@ -101,11 +108,17 @@ function fit(canvas) {
  */
 function paintTasks(context, time) {
   const size = MISSION.tasks.length > 100 ? 3 : 4.5;
-  LAYOUT.tasks = tasksAt(time).map(({ state, holders }, task) => {
+  LAYOUT.tasks = tasksAt(time).map(({ state, holders, present }, task) => {
     if (state === "not there yet") {
       return null;
     }
     const at = siteOf(task);
+    const reach = present.length > 0 ? HALO : REACH;
+    if (present.length > 0) {
+      withOpacity(context, state === "in work" ? 0.8 : 0.3, () =>
+        paintDisc(context, at, HALO, RUN.robot_colors[present[0]]),
+      );
+    }
     if (state === "done") {
       paintDisc(context, at, size * 0.55, COLORS.frame);
     } else if (state === "expired") {
@@ -117,12 +130,12 @@ function paintTasks(context, time) {
         holders.length > MISSION.tasks[task].robots
           ? COLORS.ink
           : RUN.robot_colors[holders[0]];
-      paintDisc(context, at, state === "in work" ? size * 3 : size, color);
+      paintDisc(context, at, size, color);
     }
     if (SELECTION.request === task) {
-      paintRing(context, at, size + 6, COLORS.dot, 2);
+      paintRing(context, at, reach + 3, COLORS.dot, 2);
     }
-    return at;
+    return { at, reach };
   });
 }
 
@@ -138,7 +151,7 @@ function paintTeams(context, time) {
     if (MISSION.tasks[task].robots > 1 && present.length > 0) {
       const [x, y] = siteOf(task);
       const text = teamText(task, present);
-      writeText(context, text, x, y + 17, COLORS.ink, COLORS.paper);
+      writeText(context, text, x, y + HALO + 8, COLORS.ink, COLORS.paper);
     }
   });
 }
@@ -287,21 +300,56 @@ export function paintMap(canvas, time, span) {
   }
 }
 
+/** @typedef {{node?: number, request?: number}} Mark */
+
 /**
- * The robot or the task at a point of the canvas.
+ * The robots and tasks at a point of the canvas: the robot on top, the tasks
+ * beneath it, and then the other robots.
+ *
+ * @param {number} x
+ * @param {number} y
+ * @returns {Mark[]}
+ */
+function marksAt(x, y) {
+  const away = (/** @type {number[]} */ at) => Math.hypot(at[0] - x, at[1] - y);
+  const robots = LAYOUT.robots
+    .flatMap((at, node) => (away(at) <= REACH ? [{ node }] : []))
+    .reverse();
+  const tasks = LAYOUT.tasks
+    .flatMap((task, request) =>
+      task && away(task.at) <= task.reach
+        ? [{ request, distance: away(task.at) }]
+        : [],
+    )
+    .sort((one, other) => one.distance - other.distance)
+    .map(({ request }) => ({ request }));
+  return [...robots.slice(0, 1), ...tasks, ...robots.slice(1)];
+}
+
+/**
+ * The robot or the task that a click on a point of the canvas selects. Where
+ * marks cover each other, each click goes on to the next.
  *
  * @param {number} x
  * @param {number} y
  */
 export function hit(x, y) {
-  const near = (/** @type {(number[] | null)[]} */ marks) =>
-    marks.findIndex(
-      (at) => at !== null && Math.hypot(at[0] - x, at[1] - y) <= 8,
-    );
-  const node = near(LAYOUT.robots);
-  if (node >= 0) {
-    return { node };
+  const marks = marksAt(x, y);
+  const selected = marks.findIndex(
+    ({ node, request }) =>
+      node === SELECTION.node || request === SELECTION.request,
+  );
+  return marks[(selected + 1) % marks.length] ?? null;
+}
+
+/** @param {Mark} mark */
+export function tooltip({ node, request = 0 }) {
+  if (node === undefined) {
+    return `${MISSION.tasks[request].name}\n${tasksAt(CLOCK.time)[request].state}`;
   }
-  const request = near(LAYOUT.tasks);
-  return request >= 0 ? { request } : null;
+  const { name } = MISSION.robots[node];
+  const [top, beneath] = marksAt(...LAYOUT.robots[node]);
+  return top.node !== node || beneath?.request === undefined
+    ? name
+    : `${name}\nA second click selects ${MISSION.tasks[beneath.request].name}.`;
 }

@@ -17,6 +17,7 @@ import {
   formatClock,
   formatDuration,
   formatNumber,
+  formatPercent,
 } from "huddle/format.js";
 import {
   definitionList,
@@ -27,7 +28,7 @@ import {
   showChangeButtons,
   statusText,
 } from "huddle/frame.js";
-import { hit, paintMap } from "huddle/mission-map.js";
+import { hit, paintMap, tooltip } from "huddle/mission-map.js";
 import {
   HAS_TEAMS,
   MISSION,
@@ -37,21 +38,17 @@ import {
   isUnderWay,
   linksAt,
   micros,
+  moments,
   placeAt,
   progressAt,
   routeAt,
   tasksAt,
   teamText,
   waitEnds,
+  windowWaitEnds,
 } from "huddle/mission.js";
 import { RUN, SELECTION, SUMMARY, VIEWER, extendViewer } from "huddle/run.js";
-import {
-  CLOCK,
-  momentText,
-  paintArea,
-  paintBandLegend,
-  seek,
-} from "huddle/time.js";
+import { momentText, paintArea, paintBandLegend, seek } from "huddle/time.js";
 import { bindZoom } from "huddle/zoom.js";
 
 /** @typedef {import("huddle/mission.js").Visit} Visit */
@@ -82,17 +79,35 @@ const highest = (counts) => counts.reduce((max, it) => Math.max(max, it), 1);
 const namesOf = (all, some) =>
   some.map((it) => all[it].name).join(", ") || "none";
 
+/**
+ * The tasks that are not done by a time. A summary of 0.3.0 does not say how
+ * many of them have expired.
+ *
+ * @param {number} time
+ * @returns {{done: number, open: number, expired: number | null, twice: number}}
+ */
+function countsAt(time) {
+  const row = progressAt(time);
+  if (!row) {
+    const { tasks_done: done, tasks_missed: missed } = SUMMARY;
+    const expired = SUMMARY.tasks_expired ?? null;
+    return { done, open: missed - expired, expired, twice: 0 };
+  }
+  const expired = MISSION.tasks.filter(
+    ({ closed_ms: closed, done_by: robot }) =>
+      closed !== null && robot === null && micros(closed) <= time,
+  ).length;
+  return { done: row.done, open: row.open, expired, twice: row.held_twice };
+}
+
 /** @param {number} time */
 function numbers(time) {
-  const {
-    done,
-    open,
-    held_twice: twice,
-  } = progressAt(time) ?? {
-    done: SUMMARY.tasks_done,
-    open: SUMMARY.tasks_missed,
-    held_twice: 0,
-  };
+  const { done, open, expired, twice } = countsAt(time);
+  const state = [
+    expired === null ? "are not done" : "are open",
+    twice > 0 && `${formatNumber(twice)} held twice`,
+    expired && `${formatNumber(expired)} more expired`,
+  ];
   const inVain = RUN.mission
     ? duplicates().filter((it) => micros(it.ended_ms) <= time).length
     : SUMMARY.duplicate_visits;
@@ -101,23 +116,30 @@ function numbers(time) {
       `${formatNumber(done)} of ${formatNumber(SUMMARY.tasks)}`,
       "tasks are done",
     ],
-    [
-      formatNumber(open),
-      twice > 0 ? `are open, ${formatNumber(twice)} held twice` : "are open",
-    ],
-    [formatNumber(inVain), "duplicate visits so far"],
+    [formatNumber(open), state.filter(Boolean).join(", ")],
+    [formatNumber(inVain), `duplicate visits${RUN.mission ? " so far" : ""}`],
   ];
 }
 
 /**
- * When a robot arrives, on the clock of the scenario.
+ * A time of the page on the clock of the scenario.
  *
- * @param {Visit} visit
+ * @param {number} time
  */
-const arrivalText = ({ arrived_ms: arrived }) =>
+const clockText = (time) =>
   MISSION.start_ms > 0
-    ? formatClock((MISSION.start_ms + arrived) / 1e3)
-    : formatDuration(micros(arrived), AXIS.end, 4);
+    ? formatClock(MISSION.start_ms / 1e3 + time / 1e6)
+    : formatDuration(time, AXIS.end, 4);
+
+/**
+ * The same as a heading. The axes count from the earliest shift.
+ *
+ * @param {number} time
+ */
+const presentText = (time) =>
+  MISSION.start_ms > 0
+    ? `At ${clockText(time)}, ${momentText(time)} into the mission`
+    : `At ${momentText(time)}`;
 
 /**
  * What has come of a visit by a time.
@@ -126,10 +148,16 @@ const arrivalText = ({ arrived_ms: arrived }) =>
  * @param {number} time
  */
 function outcomeText(visit, time) {
-  if (isUnderWay(visit, time)) {
-    return hasStarted(visit, time) ? "at work" : "waits";
+  if (!isUnderWay(visit, time)) {
+    return visit.outcome.replace("_", " ");
   }
-  return visit.outcome.replace("_", " ");
+  if (hasStarted(visit, time)) {
+    return "at work";
+  }
+  const { robots, opens_ms: opens } = MISSION.tasks[visit.task];
+  return robots > 1 && micros(opens) <= time
+    ? "waits for its team"
+    : "waits for the window";
 }
 
 /**
@@ -150,7 +178,7 @@ function visitTable(time, isShown) {
     ["arrived", "robot", "task", "outcome"],
     visits.reverse(),
     (/** @type {Visit} */ visit) => [
-      momentCell(arrivalText(visit), micros(visit.arrived_ms)),
+      momentCell(clockText(micros(visit.arrived_ms)), micros(visit.arrived_ms)),
       linkedCell(MISSION.robots[visit.robot].name, () =>
         select({ node: visit.robot }),
       ),
@@ -231,10 +259,37 @@ function undoneTable(isShown) {
   ];
 }
 
+/**
+ * The state of the shared channel at a time, if there is one.
+ *
+ * @param {number} time
+ */
+function channelNote(time) {
+  const rows = (MISSION.channel ?? []).filter(
+    (row) => micros(row.time_ms) <= time,
+  );
+  const row = rows.at(-1);
+  if (!row) {
+    return [];
+  }
+  const until = micros(
+    MISSION.channel?.[rows.length]?.time_ms ?? MISSION.ended_ms,
+  );
+  const text =
+    `From ${clockText(micros(row.time_ms))} to ${clockText(until)}, the channel is busy for up to ` +
+    `${formatPercent(row.busiest)} of the time, and collisions destroy ${counted(row.collisions, "message")}.`;
+  return [element("p", text, "muted small")];
+}
+
 /** @param {number} time */
 function inspect(time) {
+  if (!RUN.mission) {
+    const note =
+      "This run has not recorded its visits; run it again with --record metrics.";
+    return [...undoneTable(() => true), element("p", note, "muted")];
+  }
   const { node, request } = SELECTION;
-  const at = element("p", `At ${momentText(time)}:`, "muted small");
+  const at = element("p", `${presentText(time)}:`, "muted small");
   if (node !== null) {
     const robot = MISSION.robots[node];
     const [heard, cutOff] = Object.values(linksAt(time)).map((links) => {
@@ -265,7 +320,7 @@ function inspect(time) {
   }
   if (request !== null) {
     const { state, holders, present } = tasksAt(time)[request];
-    const { robots, types } = MISSION.tasks[request];
+    const { robots, types, appears_ms, opens_ms } = MISSION.tasks[request];
     const roles = Object.entries(types ?? {}).map(
       ([type, count]) => `${count} × ${type}`,
     );
@@ -284,7 +339,13 @@ function inspect(time) {
       definitionList([
         ["state", state],
         ...(robots > 1 ? team : []),
-        ["appears", momentText(micros(MISSION.tasks[request].appears_ms))],
+        [
+          "appears",
+          appears_ms > 0 ? clockText(micros(appears_ms)) : "from the start",
+        ],
+        ...(opens_ms > appears_ms
+          ? [["window opens", clockText(micros(opens_ms))]]
+          : []),
         ["on the routes of", namesOf(MISSION.robots, holders)],
       ]),
       ...undoneTable((name) => name === MISSION.tasks[request].name),
@@ -295,7 +356,8 @@ function inspect(time) {
   return [
     ...undoneTable(() => true),
     ...reasonTable(time, () => true),
-    element("h3", `At ${momentText(time)}`),
+    element("h3", presentText(time)),
+    ...channelNote(time),
     visitTable(time, () => true),
     element(
       "p",
@@ -324,39 +386,36 @@ function addCountChart(caption, key, color) {
   });
 }
 
-/** The load of the channel and its collisions, if robots share one. */
+/** The load of the shared channel, and its collisions. */
 function addChannelCharts() {
-  const rows = MISSION.channel;
-  if (!rows) {
-    return;
-  }
-  const starts = rows.map((row) => micros(row.time_ms));
-  const shares = rows.map((row) => 100 * row.busiest);
+  const rows = () => MISSION.channel ?? [];
+  const starts = () => rows().map((row) => micros(row.time_ms));
   addChart(
     "Load of the channel",
     "the share of time in which the busiest robot hears or sends a frame, in %",
     130,
     (/** @type {object} */ plot) => {
+      const shares = rows().map((row) => 100 * row.busiest);
       addYAxis(plot, 0, Math.ceil(highest(shares)));
       addLine(
         plot,
-        starts,
+        starts(),
         shares,
         { color: COLORS.blue },
         (/** @type {number} */ share) => `${share.toFixed(1)}%`,
       );
     },
   );
-  const collisions = rows.map((row) => row.collisions);
   addChart(
     "Messages lost in collisions",
     "in each step of the line above",
     130,
     (/** @type {object} */ plot) => {
+      const collisions = rows().map((row) => row.collisions);
       addYAxis(plot, 0, highest(collisions));
       addLine(
         plot,
-        starts,
+        starts(),
         collisions,
         { color: COLORS.ink },
         (/** @type {number} */ count) => counted(count, "message"),
@@ -366,23 +425,30 @@ function addChannelCharts() {
 }
 
 /**
- * The bars of a visit in the schedule: the wait for a team, and the work.
+ * The bars of a visit in the schedule: the waits for the window and for a team,
+ * and the work.
  *
  * @param {Visit} visit
  */
 function spansOf(visit) {
-  const { name, robots } = MISSION.tasks[visit.task];
+  const { name } = MISSION.tasks[visit.task];
   const [arrived, ended] = [visit.arrived_ms, visit.ended_ms].map(micros);
   const started = waitEnds(visit);
-  const spans = [];
-  if (robots > 1 && arrived < started) {
-    spans.push({
+  const opens = windowWaitEnds(visit);
+  const spans = [
+    {
       from: arrived,
-      to: started,
-      name: `waits at ${name}`,
+      to: opens,
+      name: `waits for the window of ${name}`,
       color: COLORS.grid,
-    });
-  }
+    },
+    {
+      from: opens,
+      to: started,
+      name: `waits at ${name} for its team`,
+      color: COLORS.frame,
+    },
+  ].filter(({ from, to }) => from < to);
   if (visit.started_ms !== null) {
     spans.push({
       from: started,
@@ -404,13 +470,15 @@ const scheduleRows = () =>
 
 function addSchedule() {
   const rows = scheduleRows();
-  const bars = HAS_TEAMS
-    ? "a coloured bar is work, and a grey one the wait for a team"
-    : "each bar is the work on a task";
-  const note =
-    rows.length < MISSION.robots.length
-      ? `the first ${rows.length} robots`
-      : bars;
+  const note = [
+    "a coloured bar is work",
+    HAS_TEAMS && "a grey one the wait for a team",
+    MISSION.tasks.some((task) => task.opens_ms > task.appears_ms) &&
+      "a faint one the wait for a window",
+    rows.length < MISSION.robots.length && `the first ${rows.length} robots`,
+  ]
+    .filter(Boolean)
+    .join("; ");
   addChart(
     "Schedule as driven",
     note,
@@ -423,7 +491,7 @@ function legendTexts() {
   const texts = [
     "Squares are robots, hollow while they are down. Lines in their colours are planned routes, and dashed ones are links.",
     "A task is a ring while nobody holds it, a disc in the colour of its holder, dark if it is held twice, and a dot once it is done.",
-    "Red crosses are duplicate visits, and red rings are expired tasks.",
+    "Red crosses are duplicate visits, and red rings are expired tasks. A halo is a task at which a robot waits or works.",
   ];
   if (MISSION.cuts) {
     texts.push(
@@ -461,10 +529,15 @@ function outages() {
 function verdict() {
   const done = `${counted(SUMMARY.tasks_done, "task")} done`;
   if (SUMMARY.partial) {
-    const open = formatNumber(SUMMARY.tasks_missed);
+    const { open, expired } = countsAt(RUN.end);
+    const counts = [
+      done,
+      `${formatNumber(open)} ${expired === null ? "not done" : "open"}`,
+      expired && `${formatNumber(expired)} expired`,
+    ];
     const texts = [
       `Interrupted after ${momentText(RUN.end)}`,
-      `${done}, ${open} open`,
+      counts.filter(Boolean).join(", "),
     ];
     return texts.map((text) => element("span", text));
   }
@@ -485,7 +558,11 @@ function verdict() {
  */
 export function setMission(record) {
   const hadCuts = Boolean(MISSION.cuts);
+  const hadChannel = Boolean(MISSION.channel);
   Object.assign(MISSION, record);
+  if (MISSION.channel && !hadChannel) {
+    addChannelCharts();
+  }
   Object.assign(VIEWER, { outages: outages() });
   showChangeButtons();
   if (MISSION.cuts && !hadCuts) {
@@ -499,6 +576,9 @@ function showLegend() {
     : ["The motion of the robots was not recorded."];
   byId("legend")?.replaceChildren(...texts.map((text) => element("li", text)));
 }
+
+// A summary alone has nothing to replay.
+RUN.isStill = !RUN.mission;
 
 extendViewer(() => ({
   subtitle: [
@@ -515,12 +595,7 @@ extendViewer(() => ({
       .map((pair) => pair.join(" "))
       .join("; ")}`,
   hit,
-  tooltip: (
-    /** @type {{node?: number, request: number}} */ { node, request },
-  ) =>
-    node === undefined
-      ? `${MISSION.tasks[request].name}\n${tasksAt(CLOCK.time)[request].state}`
-      : MISSION.robots[node].name,
+  tooltip,
   /** @param {Parameters<typeof paintArea>[0] & {width: number}} frame */
   band(frame) {
     /** @type {[string, string, number[]][]} */
@@ -562,7 +637,7 @@ extendViewer(() => ({
       ? `This run has no ${kind} “${name}”, which the link names.`
       : "";
   },
-  moments: times,
+  moments,
   change: "Duplicate visit",
   changes: () =>
     duplicates()
@@ -575,7 +650,9 @@ extendViewer(() => ({
       addCountChart("Open tasks", "open", "blue");
       addCountChart("Tasks held twice", "held_twice", "ink");
       addSchedule();
-      addChannelCharts();
+      if (MISSION.channel) {
+        addChannelCharts();
+      }
       bindZoom();
     }
   },

@@ -19,6 +19,7 @@ import { RUN } from "huddle/run.js";
  * @property {number} robots How many it needs at once.
  * @property {Record<string, number>} [types] The same by type.
  * @property {number} appears_ms
+ * @property {number} opens_ms When its window opens.
  * @property {number | null} closed_ms
  * @property {number | null} done_by
  *
@@ -29,6 +30,7 @@ import { RUN } from "huddle/run.js";
  * @property {number | null} started_ms
  * @property {number} ended_ms
  * @property {string} outcome
+ * @property {boolean} [is_under_way] Whether it outlasts the record.
  * @property {{first: number[], cause: string, reason: string}} [duplicate]
  *
  * @typedef {{from_ms: number, until_ms: number | null, links: number[][]}} Cut
@@ -84,6 +86,36 @@ export const HAS_TEAMS = MISSION.tasks.some(({ robots }) => robots > 1);
 export const waitEnds = (visit) => micros(visit.started_ms ?? visit.ended_ms);
 
 /**
+ * When a robot stops waiting for the window of a task. From then on, it waits
+ * for its team.
+ *
+ * @param {Visit} visit
+ */
+export function windowWaitEnds(visit) {
+  const { robots, opens_ms: opens } = MISSION.tasks[visit.task];
+  const ready = micros(Math.max(opens, visit.arrived_ms));
+  return robots > 1 ? Math.min(ready, waitEnds(visit)) : waitEnds(visit);
+}
+
+/**
+ * The moments at which a count of tasks changes, a robot comes to a task,
+ * starts or leaves it, or goes down or up.
+ */
+export function moments() {
+  const all = [
+    ...MISSION.progress.map((row) => row.time_ms),
+    ...MISSION.visits.flatMap((it) => [
+      it.arrived_ms,
+      it.started_ms,
+      it.ended_ms,
+    ]),
+    ...MISSION.robots.flatMap((robot) => robot.outages.flat()),
+  ];
+  const times = new Set(all.filter((it) => it !== null).map(micros));
+  return [...times].sort((one, other) => one - other);
+}
+
+/**
  * Whether a robot is at the task of a visit. The last moment shows who still
  * works or waits then, as in a deadlock or a run that goes on.
  *
@@ -91,9 +123,7 @@ export const waitEnds = (visit) => micros(visit.started_ms ?? visit.ended_ms);
  * @param {number} time
  */
 export function isUnderWay(visit, time) {
-  const outlastsRun =
-    visit.outcome === "interrupted" && visit.ended_ms === MISSION.ended_ms;
-  const isOver = micros(visit.ended_ms) <= time && !outlastsRun;
+  const isOver = micros(visit.ended_ms) <= time && !visit.is_under_way;
   return micros(visit.arrived_ms) <= time && !isOver;
 }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use huddle_model::route::{Place, Role};
+use huddle_model::route::{Place, Role, Route};
 use huddle_model::time::Nanos;
 use huddle_model::wording::{counted, list};
 use huddle_model::{ContainerId, RequestId};
@@ -26,6 +26,8 @@ pub struct MissionLog {
     pub makespan: Option<Nanos>,
     /// The tasks that are not done, in the order of the request.
     pub undone: Vec<(RequestId, Obstacle)>,
+    /// Those among them that need a team, and for which too few robots are left.
+    pub shortages: BTreeMap<RequestId, Shortage>,
     /// The robots that have set off, and are not at their end points.
     pub away: Vec<ContainerId>,
     /// The tasks at which robots wait for their teams at the end, in the order of the request.
@@ -36,6 +38,8 @@ pub struct MissionLog {
     pub trajectories: Vec<Vec<Waypoint>>,
     /// In the order of their arrivals.
     pub visits: Vec<Visit>,
+    /// The positions of the visits that only the end of the log has interrupted.
+    pub under_way: Vec<usize>,
     /// Every change of a planned route, in the order of time.
     pub routes: Vec<RouteChange>,
     /// Every change of a link that is not fixed, in the order of time.
@@ -179,6 +183,31 @@ impl Standstill {
     }
 }
 
+/// Too few robots can take the places in the team of a task.
+#[derive(Clone, Debug)]
+pub struct Shortage {
+    /// When the task expired, or else the mission ended; `None` if they were too few from the start.
+    pub at: Option<Nanos>,
+    /// The robots that could do the task then.
+    pub able: Vec<ContainerId>,
+    /// The other robots of the types that are short.
+    pub hindered: Vec<Hindrance>,
+}
+
+/// What keeps one robot from a task.
+#[derive(Clone, Debug)]
+pub struct Hindrance {
+    /// The robot.
+    pub robot: ContainerId,
+    /// What it is.
+    pub obstacle: Obstacle,
+    /// If it is out of reach: the route straight to the task, with what is left of the shift and of
+    /// `max_length`.
+    pub route: Option<Route>,
+    /// If a resource is used up: the tasks that have used it.
+    pub served: Vec<RequestId>,
+}
+
 /// Why the world ends a mission that has tasks left.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum GivenUp {
@@ -212,8 +241,6 @@ pub enum Obstacle {
     UsedUp,
     /// A straight route from where the robot is at the end is infeasible.
     NoLongerInReach,
-    /// Some robots could still do it, but too few for its team.
-    TooFewRobots,
     /// The robot could still do it, but its strategy has not taken it.
     NotTaken,
     /// It is on the robot's route at the end.

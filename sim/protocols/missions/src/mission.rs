@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use fixedbitset::FixedBitSet;
-use huddle_model::route::{Bidder, Load, Place, Robot, Task, Team, Travel};
+use huddle_model::route::{Bidder, Load, Place, Robot, Route, Task, Team, Travel};
 use huddle_model::time::Nanos;
 use huddle_model::{ContainerId, Credits, Host, RequestId, RequestNode, Tender, Value};
 use huddle_problem::model::{Instance, LinkId};
@@ -204,6 +204,13 @@ impl Briefing {
             duration: self.duration(host, task)?,
             ..self.tasks[task.index()]
         })
+    }
+
+    /// The route of a node from its start to one task, which need not be feasible; `None` if it cannot
+    /// do the task anywhere.
+    pub fn route_to(&self, node: ContainerId, task: RequestId) -> Option<Route> {
+        let task = self.task(self.instance.container.host(node), task)?;
+        Some(Route::new(self.travel(), self.robot(node)?, [task]))
     }
 
     /// Whether a node that has served some tasks has the capacity to plan others.

@@ -11,7 +11,7 @@
 //! - `oracle`: the strategy `central`.
 //! - `homecoming`: when the work is over, and the way home.
 //! - `patience`: when a mission is given up.
-//! - `obstacles`: why tasks are not done.
+//! - `obstacles`, `shortages`: why tasks are not done, and who is missing for a team.
 //! - `ending`: the log so far, and the outcome.
 
 mod driving;
@@ -24,6 +24,7 @@ mod oracle;
 mod patience;
 mod radio;
 mod sensing;
+mod shortages;
 mod teams;
 
 use std::cmp::Reverse;
@@ -268,6 +269,7 @@ impl MissionWorld {
             self.watch_task(node, task);
         }
         if state == TaskState::Expired {
+            self.note_shortage(task);
             self.disperse(task);
         }
     }

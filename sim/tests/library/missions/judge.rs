@@ -1,6 +1,8 @@
 //! Judges a mission by its scenario, `trajectories.csv`, `visits.csv` and its events alone. Times are
 //! in seconds.
 
+mod reasons;
+
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
@@ -78,6 +80,7 @@ pub fn confirm(case: &Case) -> Value {
     judge.events(&events);
     let summary = serde_json::to_value(summary).unwrap();
     judge.metrics(&summary);
+    judge.reasons(&summary, &events);
     summary
 }
 
@@ -294,7 +297,13 @@ impl Judge<'_> {
         let ends = BTreeMap::from_iter(with("done").map(|it| (it.task, it.ended)));
         let done = ends.len() as f64;
         let members = with("done").filter(|it| self.case.tasks[it.task].team.size() > 1);
-        let team_waits = Vec::from_iter(members.map(|it| it.started.unwrap() - it.arrived));
+        let ready = |visit: &Visit| {
+            let window = self.case.tasks[visit.task].window.unwrap_or_default();
+            visit.arrived.max(window.0)
+        };
+        let window_waits = with("done").map(|it| ready(it) - it.arrived);
+        let window_wait = window_waits.sum::<f64>() / with("done").count().max(1) as f64;
+        let team_waits = Vec::from_iter(members.map(|it| it.started.unwrap() - ready(it)));
         let team_wait = team_waits.iter().sum::<f64>() / team_waits.len().max(1) as f64;
         let shifts = self
             .case
@@ -348,6 +357,7 @@ impl Judge<'_> {
             ("/distance", distances.clone().sum()),
             ("/longest_distance", distances.fold(0.0, f64::max)),
             ("/team_wait_ms", team_wait * 1e3),
+            ("/window_wait_ms", window_wait * 1e3),
             ("/task_wait_ms/mean", waited * 1e3 / done.max(1.0)),
         ] {
             let found = summary.pointer(key).and_then(Value::as_f64).unwrap_or(0.0);

@@ -249,6 +249,13 @@ impl Case {
         self
     }
 
+    /// Cuts the run short at some time.
+    pub fn stopped(mut self) -> Self {
+        let seconds = 1.0 + Dice(combine(self.seed, 7)).below(400);
+        self.rest["run"] = json!({"until": {"time": format!("{seconds}s")}});
+        self
+    }
+
     /// The robots that never crash, or come back.
     pub fn survivors(&self) -> Vec<Robot> {
         let events = self.rest["events"].as_array().cloned().unwrap_or_default();

@@ -157,6 +157,17 @@ fn the_earliest_of_each_type_work_for_as_long_as_the_slowest_needs() {
 }
 
 #[test]
+fn the_wait_for_a_window_is_no_wait_for_the_team() {
+    // B comes after 2 s, and C after 32 s.
+    for (earliest, for_window, for_team) in [(0, 0.0, 15.0), (12, 5.0, 10.0), (100, 83.0, 0.0)] {
+        let task = format!("a: {{type: t, x: 8, y: 0, robots: 2, earliest: {earliest}}}");
+        let (_, summary) = Scripted::all_along([&[], &[0], &[0]]).run(&task, "");
+        assert_eq!(summary["window_wait_ms"], for_window * 1e3);
+        assert_eq!(summary["team_wait_ms"], for_team * 1e3);
+    }
+}
+
+#[test]
 fn a_spare_robot_moves_up_when_a_member_gives_up() {
     let script = Scripted {
         routes: [&[0]; 3],
@@ -207,7 +218,10 @@ fn a_team_that_can_no_longer_form_blocks_no_other_task() {
         assert_eq!(summary["verdict"], "completed", "{strategy}");
         assert_eq!(summary["tasks_done"], 1, "{strategy}");
         let reason = summary["not_done"]["a"].as_str().unwrap();
-        assert!(reason.starts_with("too few robots"), "{reason}");
+        assert!(
+            reason.ends_with("only A and B could still do it: C went down at 1 s"),
+            "{reason}"
+        );
     }
 }
 

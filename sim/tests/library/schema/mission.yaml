@@ -13,7 +13,9 @@ expect:
   duplicate_visits: 0
   late_visits: 0
   reward: 1
+  tasks_expired: 0
   team_wait_ms: 0
+  window_wait_ms: 0
   transmissions: {at_most: 100}
   most_transmissions: {at_most: 50}
   transmitted_bytes: {at_most: 100000}

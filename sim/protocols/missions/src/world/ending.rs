@@ -13,6 +13,7 @@ use super::MissionWorld;
 use crate::log::{
     GivenUp, MAX_WAYPOINTS, MissionLog, RadioLog, Standstill, VisitOutcome, Waypoint,
 };
+use crate::percept::TaskState;
 
 /// A radio is overloaded if a message needs more beacons than this to leave. These are the beacons of
 /// the scenario, which a slow radio does not prolong, and count as at least a second.
@@ -66,7 +67,9 @@ impl MissionWorld {
             ended_at: at,
             trajectories: self.log.trajectories.clone(),
             visits: self.log.visits.clone(),
+            under_way: self.visits_under_way(),
             routes: self.log.routes.clone(),
+            channel: self.medium.as_ref().map(|medium| medium.load_until(at)),
             ..MissionLog::default()
         };
         for (body, trajectory) in self.bodies.iter().zip(&mut log.trajectories) {
@@ -82,13 +85,27 @@ impl MissionWorld {
         log
     }
 
+    fn visits_under_way(&self) -> Vec<usize> {
+        let present = self.bodies.iter().filter(|body| body.status.is_at_task());
+        present.map(|body| body.visit).collect()
+    }
+
     /// The log of a run whose last event was at this time, unless the world has ended it.
     fn close_log(&mut self, last_event: Nanos, traffic: &mut Traffic) -> MissionLog {
         self.advance_robots(last_event);
         self.now = self.ended_at.unwrap_or(last_event.max(self.changed_at));
         self.close_radio_log(traffic);
         self.log.undone = self.undone();
+        for task in self.briefing.instance.request.ids() {
+            if matches!(
+                self.tasks[task.index()],
+                TaskState::Hidden | TaskState::Open
+            ) {
+                self.note_shortage(task);
+            }
+        }
         self.log.standstills = self.standstills();
+        self.log.under_way = self.visits_under_way();
         let nodes = self.briefing.instance.container.nodes();
         self.log.away = nodes.filter(|node| self.is_away(*node)).collect();
         for node in self.briefing.instance.container.nodes() {

@@ -12,6 +12,7 @@ const INTERVALS: usize = 160;
 
 type Counts = [u64; INTERVALS];
 
+#[derive(Clone)]
 pub struct LoadMeter {
     start: Nanos,
     /// The length of an interval.

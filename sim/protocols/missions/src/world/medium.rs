@@ -227,11 +227,20 @@ impl Medium {
             if let Some(on_air) = &station.on_air {
                 self.log.note_delay(end.saturating_sub(on_air.ready_since));
             }
+        }
+        let channel = self.load_until(end);
+        (self.log, channel)
+    }
+
+    /// The use of the channel until a time before its next change.
+    pub fn load_until(&self, end: Nanos) -> ChannelLog {
+        let mut load = self.load.clone();
+        for (node, station) in self.stations.iter().enumerate() {
             if station.signals > 0 {
-                self.load.add_busy_time(node, station.busy_since..end);
+                load.add_busy_time(ContainerId::at(node), station.busy_since..end);
             }
         }
-        (self.log, self.load.finish(end))
+        load.finish(end)
     }
 
     /// Since when a robot has had the message that it offers at some moment.

@@ -1,6 +1,6 @@
 //! Why tasks are not done.
 
-use huddle_model::route::Place;
+use huddle_model::route::{Place, Task};
 use huddle_model::{ContainerId, RequestId};
 
 use super::MissionWorld;
@@ -32,15 +32,11 @@ impl MissionWorld {
         undone
     }
 
-    /// The obstacle of the robot that came closest, unless it lacks a team.
+    /// The obstacle of the robot that came closest.
     fn obstacle_of_fleet(&self, task: RequestId) -> Obstacle {
-        let nodes = || self.briefing.instance.container.nodes();
-        let least = nodes().map(|node| self.obstacle(node, task)).max();
-        let able = nodes().filter(|node| self.can_do(*node, task));
-        match least.unwrap_or(Obstacle::NoBid) {
-            Obstacle::NotTaken if !self.suffice(task, able) => Obstacle::TooFewRobots,
-            obstacle => obstacle,
-        }
+        let nodes = self.briefing.instance.container.nodes();
+        let least = nodes.map(|node| self.obstacle(node, task)).max();
+        least.unwrap_or(Obstacle::NoBid)
     }
 
     /// Whether some robots can fill all places in the team of a task.
@@ -97,7 +93,11 @@ impl MissionWorld {
             .unwrap_or(Obstacle::NotTaken)
     }
 
-    fn obstacle_from_the_start(&self, node: ContainerId, task: RequestId) -> Option<Obstacle> {
+    pub(super) fn obstacle_from_the_start(
+        &self,
+        node: ContainerId,
+        task: RequestId,
+    ) -> Option<Obstacle> {
         let instance = &self.briefing.instance;
         let task = self.briefing.task(instance.container.host(node), task);
         let (Some(robot), Some(task)) = (self.bodies[node.index()].robot, task) else {
@@ -130,21 +130,26 @@ impl MissionWorld {
 
     /// For a robot that had no obstacle from the start.
     fn present_obstacle(&self, node: ContainerId, task: RequestId) -> Option<Obstacle> {
-        let instance = &self.briefing.instance;
-        let host = instance.container.host(node);
-        let body = &self.bodies[node.index()];
         if self.tasks[task.index()] == TaskState::Expired {
             return Some(Obstacle::Expired);
         }
+        let host = self.briefing.instance.container.host(node);
+        self.obstacle_of_body(node, self.briefing.task(host, task)?)
+    }
+
+    /// What the state of a robot puts in the way of a task.
+    pub(super) fn obstacle_of_body(&self, node: ContainerId, task: Task) -> Option<Obstacle> {
+        let instance = &self.briefing.instance;
+        let host = instance.container.host(node);
+        let body = &self.bodies[node.index()];
         if !body.is_up {
             return Some(Obstacle::Down);
         }
         let served = body.status.served_when_free(self.now);
-        if !self.briefing.holds(host, &served, &[task]) {
+        if !self.briefing.holds(host, &served, &[task.request]) {
             return Some(Obstacle::UsedUp);
         }
         let robot = body.status.when_free(body.robot?, self.now);
-        let task = self.briefing.task(host, task)?;
         let visit = alone(instance.route_objective(), instance.travel(), robot, task);
         visit.is_none().then_some(Obstacle::NoLongerInReach)
     }
