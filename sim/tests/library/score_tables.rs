@@ -190,7 +190,7 @@ fn a_mistake_in_a_table_is_named_with_its_place() {
             "",
             "bidder,item,rate,value\nA,x,1,2\n",
             ":1:1",
-            "`rate` or in `value`",
+            "`value` or in `rate`",
         ),
         ("", ",x,y\n0,$7,1\n1,$8,2\n", ":2:3", "found `$7`"),
         ("", "who,what,n\nA,x,1\nA,x,2\n", ":3:1", "duplicate score"),

@@ -402,6 +402,7 @@ fn a_matrix_shows_itself_by_its_lots_or_its_cells() {
     for (matrix, keys) in [
         (repeated, "layout: {row_names: true}"),
         (repeated, "nodes: {pen: {type: lot}, car: {type: lot}}"),
+        ("node,pen,car\nA,2,300\nB,2,400\nC,7,500\n", ""),
         ("firm,lot1,lot2\nA,1,3\nB,1,4\nC,2,5\n", ""),
         ("firm,pen,car\nA,2,300\nB,4,400\nC,7,500\n", ""),
         ("firm,x,y\nA,1.5,3.5\nB,1.5,4\nC,2,5\n", ""),
@@ -410,4 +411,59 @@ fn a_matrix_shows_itself_by_its_lots_or_its_cells() {
         let found = plan(&[matrix], &scenario(&["A", "B", "C"], keys));
         assert_eq!(bids_of(&found).len(), 6, "{matrix}");
     }
+}
+
+#[test]
+fn no_column_of_numbers_gets_its_role_by_a_guess() {
+    let scenario = scenario(&["A", "B"], "");
+    for (table, reading) in [
+        (
+            "Bieter;Los;Preis\nA;1.1;50\nB;1.1;40\nA;1.2;70\n",
+            "Bieter, Los, Preis",
+        ),
+        (
+            "vendor,section,qty,price\nA,1.1,3,50\nB,1.1,3,40\nA,1.2,5,70\n",
+            "vendor, section, price",
+        ),
+        (
+            "bidder,item,reserve_price,offered\nA,x,10,20\nB,x,10,60\n",
+            "bidder, item, offered",
+        ),
+        (
+            "supplier,item,Amount,Preis\nA,x,100,5\nB,x,80,6\n",
+            "supplier, item, Preis",
+        ),
+        (
+            "fournisseur;article;prix\nA;4711;5,5\nB;4720;6\n",
+            "fournisseur, article, prix",
+        ),
+        (
+            "Firma,Artikel,Menge,Preis\nA,4711,10,5\nB,4790,20,6\n",
+            "Firma, Artikel, Preis",
+        ),
+        (
+            "LIFNR,MATNR,NETPR,WAERS\nA,m1,2.5,EUR\nB,m1,3.5,EUR\nA,m2,4.5,EUR\n",
+            "LIFNR, MATNR, NETPR",
+        ),
+    ] {
+        assert_refused(&[table], &scenario, &[&format!("{{bids: [{reading}]}}")]);
+    }
+    for table in [
+        "vendor,section,unit_cost\nA,1.1,50\nB,1.1,40\nA,1.2,70\n",
+        "supplier,lot,qty,price\nA,1.1,3,50\nB,1.1,3,40\nA,1.2,5,70\n",
+        "bidder,item,0\nA,1.1x,50\nB,1.1x,40\nA,1.2,70\n",
+    ] {
+        let bids = bids_of(&plan(&[table], &scenario));
+        assert_eq!(bids[&("A".to_owned(), "1.2".to_owned())], "70", "{table}");
+    }
+}
+
+#[test]
+fn a_list_without_headings_does_not_lose_its_first_bid() {
+    let table = "A,lamp,15\nB,lamp,12\nA,vase,7\n";
+    assert_refused(
+        &[table],
+        &scenario(&["A", "B"], ""),
+        &["first line is a bid"],
+    );
 }

@@ -531,3 +531,21 @@ fn a_night_shift_leads_to_hours_after_24() {
         (0, 1)
     );
 }
+
+#[test]
+fn hints_name_the_column_that_is_meant() {
+    let sites = ",site,x,y\n1,Depot,0,0\n2,mill,3,4\n";
+    let skipping = plain().replace("b.csv,", "b.csv, skip: [Depot],");
+    assert_refused(&[VAN, sites], &skipping, &["`keys: {id: site}`"]);
+    let van = "x,y,Velocidad (km/h)\n0,0,30\n";
+    assert_refused(
+        &[van, STOP],
+        &plain(),
+        &["speed: {attribute: \"Velocidad (km/h)\"}"],
+    );
+    let tables = [
+        "x,y,speed,capacity\n0,0,1,500\n",
+        "x,y,Gewicht\n1,0,400 kg\n",
+    ];
+    assert_refused(&tables, &plain(), &["demand: {attribute: Gewicht}"]);
+}

@@ -21,6 +21,7 @@ use rustc_hash::FxHashMap;
 use super::table::totals::{self, Series, Totals};
 use super::table::{Cell, CsvTable, MAX_SUMMARY_ROWS, check_closed, has_values, words};
 use super::{Draft, Options, ParseError};
+use crate::writing;
 use columns::ONLY;
 
 /// The table in a text, if it has a column of names or one with a meaning. Robots and tasks need
@@ -116,12 +117,15 @@ pub(super) fn read(
         nodes.push(Some(draft.node(name, *at)?));
     }
     if let Some(unknown) = options.skip.iter().find(|name| !skipped[&***name]) {
-        let hint = match id {
-            Some(id) => format!("their names are in the column {}", quoted(&header[id].text)),
-            None => {
-                "they are numbered from 1; `keys: {id: COLUMN}` names them by a column".to_owned()
-            }
+        let now = match id.map(|id| &*header[id].text) {
+            Some("") => "they are named by the index".to_owned(),
+            Some(heading) => format!("their names are in the column {}", quoted(heading)),
+            None => "they are numbered from 1".to_owned(),
         };
+        let has_name = |cells: Vec<Cell>| cells.iter().position(|it| it.text == **unknown);
+        let column = rows.iter().find_map(has_name);
+        let column = column.map_or("COLUMN".into(), |it| writing::text(&header[it].text));
+        let hint = format!("{now}; `keys: {{id: {column}}}` names them by another column");
         let message = format!("`skip` names {}, but no row is called so", quoted(unknown));
         return Err(ParseError::new(table.start(), message).with_hint(hint));
     }

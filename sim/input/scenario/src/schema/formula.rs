@@ -195,8 +195,14 @@ pub fn check_request_attributes<'n>(
             .clone()
             .filter(|known| node.attribute(known).is_none());
         if let Some(meant) = misspelt(name, lacking) {
+            let how = if tables.contains_key(field) {
+                let key = super::overlay::copying(meant, name, None);
+                format!("Then write {key} under `{field}.attributes`; if")
+            } else {
+                "If".to_owned()
+            };
             let hint = format!(
-                "did you mean {}? If not, remove or rename it",
+                "did you mean {}? {how} not, remove or rename it",
                 quoted(meant)
             );
             section.refuse(unread, Some(hint));
@@ -204,12 +210,23 @@ pub fn check_request_attributes<'n>(
             let how = hints::unread_column(at, field, name);
             let how = how.unwrap_or_else(|| did_you_mean(at, name, known));
             at.context.warn(format!("{field}: {unread}{how}"));
-            if value.number().is_some() || words::has_any(name, hints::DEMAND.1) {
+            if value.number().is_some()
+                || is_measure(value)
+                || words::has_any(name, hints::DEMAND.1)
+            {
                 numbers.push(*name);
             }
         }
     }
     numbers
+}
+
+/// Whether a value is a number with a short unit, such as `400 kg`.
+fn is_measure(value: &Value) -> bool {
+    value.as_text().is_some_and(|text| {
+        let number = text.trim_end_matches(char::is_alphabetic);
+        text.len() - number.len() <= 3 && number.trim_end().replace(',', ".").parse::<f64>().is_ok()
+    })
 }
 
 /// The known name of which `name` is most likely a misspelling. Short names, such as `cpu` and

@@ -132,8 +132,11 @@ impl<'t> Column<'t> {
     }
 
     fn is_headed_as_bidders(&self) -> bool {
-        self.is_key_of_bidders
-            || words::names_bidders(self.heading)
+        self.is_key_of_bidders || self.has_word_for_bidders()
+    }
+
+    fn has_word_for_bidders(&self) -> bool {
+        words::names_bidders(self.heading)
             || self.is_headed(&["company", "firm", "carrier", "user"])
     }
 
@@ -160,6 +163,16 @@ impl<'t> Column<'t> {
 
     fn is_headed_as_values(&self) -> bool {
         words::mentions_scores(self.heading)
+    }
+
+    /// Whether the heading says that these are the bids. A `price` may also be a reserve, and an
+    /// `amount` a quantity.
+    fn is_headed_as_bids(&self) -> bool {
+        self.is_headed(&["bid", "bidamount", "bidprice", "bidvalue", "value", "score"])
+    }
+
+    fn is_headed_as_counts(&self) -> bool {
+        self.is_headed(&["qty", "quantity", "count", "days", "rank", "round", "year"])
     }
 
     /// Whether the heading is one of these nouns, alone or with `id`.
@@ -216,9 +229,21 @@ pub fn columns(
     let readings = readings(&columns, known);
     match readings[..] {
         [] => Ok(None),
+        [reading, ..] if is_list && is_header_a_bid(table, reading, known) => {
+            let message = "the table looks like a list of bids, whose first line is a bid, too";
+            let hint = "put a line with headings above it, such as `bidder,lot,value` in the order of \
+                        the columns";
+            Err(ParseError::new(table.start(), message).with_hint(hint))
+        }
         [reading] if is_list => Ok(Some(reading.map(|column| column.position))),
         _ => Err(refusal(table, &readings, is_list, labels)),
     }
+}
+
+/// Whether the first line has a number above the values. pandas calls a column without a name `0`.
+fn is_header_a_bid(table: &CsvTable, [bidders, _, values]: [&Column; 3], known: Known) -> bool {
+    let is_number = table.number(&table.header[values.position]).is_some();
+    is_number && (values.heading != "0" || (known.is_bidder)(bidders.heading))
 }
 
 /// Whether the headings name values, bidders and lots, or the ids of bids.
@@ -266,7 +291,7 @@ fn may_be_list(columns: &[Column]) -> bool {
     if names > 1 && columns.iter().any(Column::is_headed_as_values) {
         return true;
     }
-    if may_number_lots(&columns.iter().filter(|it| !it.is_label).collect_vec()) {
+    if may_number_lots(columns) {
         return true;
     }
     // Bidders in a column that a matrix would take for scores may also be chance.
@@ -277,28 +302,33 @@ fn may_be_list(columns: &[Column]) -> bool {
         && columns.iter().any(Column::has_only_bidders)
 }
 
-/// Whether one of the columns that a matrix would take for `scores` may have the numbers of lots.
-fn may_number_lots(scores: &[&Column]) -> bool {
-    let stems = scores
-        .iter()
-        .map(|it| it.heading.trim_end_matches(char::is_numeric));
+/// Whether one of the columns that a matrix would take for scores may have the numbers of lots.
+fn may_number_lots(columns: &[Column]) -> bool {
+    let (labels, scores): (Vec<_>, Vec<_>) = columns.iter().partition(|it| it.is_label);
+    let stems = scores.iter().map(|it| it.heading);
+    let stems = stems.map(|it| it.trim_end_matches(char::is_numeric));
     let is_series = stems.dedup().count() == 1;
     if is_series || scores.len() > MAX_UNNAMED_NUMBERS {
         return false;
     }
+    // Where the heading of the rows is a known word, those of lots and values would be known, too.
+    let is_known = |it: &&Column| words::names_rows(it.heading) || it.has_word_for_bidders();
+    let is_foreign = !labels.iter().any(is_known);
+    let has_nodes = labels.iter().any(|it| it.is_headed(&["node"]));
     let suggests_lots = |it: &Column| it.is_headed_as_lots() || it.is_headed_as_references();
     let may_name = |it: &&&Column| it.may_name && !words::is_total(it.heading);
     scores.iter().filter(may_name).any(|lots| {
         let others = || scores.iter().filter(|it| it.position != lots.position);
         let is_only_headed = suggests_lots(lots) && !others().any(|it| suggests_lots(it));
+        let is_suspect = is_foreign || lots.has_repeats;
         // Among more columns of scores, one has repeats in most matrices.
         let has_cells_of_lots = if scores.len() == 2 {
-            lots.has_repeats || lots.different > 2 && lots.is_consecutive()
+            is_suspect || lots.different > 2 && lots.is_consecutive()
         } else {
-            lots.has_repeats && others().all(|it| lots.is_apart_from(it))
+            is_suspect && others().all(|it| lots.is_apart_from(it))
                 || others().any(|it| lots.is_numbering_beside(it))
         };
-        is_only_headed || has_cells_of_lots
+        is_only_headed || has_cells_of_lots && !has_nodes
     })
 }
 
@@ -316,16 +346,17 @@ fn readings<'c, 't>(columns: &'c [Column<'t>], known: Known) -> Vec<[&'c Column<
     };
     let mut values = columns.iter().collect_vec();
     values.retain(|it| !is_headed_as_names(it) && (it.has_scores || it.is_headed_as_values()));
-    // A `weight` may be the value, but does not rule out a number with an unknown heading.
+    // A `price` of `TBD` does not leave its role to a quantity.
     let is_telling =
-        |it: &&Column| it.is_headed_as_values() && !it.is_headed(&["weight", "data", "rate"]);
+        |it: &Column| it.is_headed_as_values() && !it.is_headed(&["weight", "data", "rate"]);
     if values.iter().any(|it| it.has_scores && is_telling(it)) {
-        values.retain(|it| it.has_scores && it.is_headed_as_values());
+        let has_bids = values.iter().any(|it| it.is_headed_as_bids());
+        let may_be_values = |it: &Column| !has_bids && !it.is_headed_as_counts();
+        values.retain(|it| it.has_scores && (it.is_headed_as_values() || may_be_values(it)));
     } else {
-        // A `price` of `TBD` does not leave its role to a quantity.
-        prefer(&mut values, |it| it.has_scores || is_telling(&it));
-        values.order_by_key(|it| !is_telling(it));
+        prefer(&mut values, |it| it.has_scores || is_telling(it));
     }
+    values.order_by_key(|it| (!is_telling(it), it.may_name));
 
     let mut names = columns.iter().collect_vec();
     names.retain(|it| it.may_name && !(it.has_scores && it.is_headed_as_values()));
@@ -333,9 +364,15 @@ fn readings<'c, 't>(columns: &'c [Column<'t>], known: Known) -> Vec<[&'c Column<
         names.retain(|it| it.position != value.position);
     }
 
+    // Lots may also have numbers such as `1.2`.
+    let is_fraction = |it: &&Column| !it.may_name && it.extremes.is_some();
+    let fractions = columns.iter().filter(is_fraction);
+    let fractions = fractions.filter(|it| !it.is_headed_as_values());
+    let of_lots = names.iter().copied().chain(fractions).collect_vec();
+
     let mut readings = Vec::new();
     for bidder in bidders(&names, known) {
-        let lots = lots(&names, bidder);
+        let lots = lots(&of_lots, bidder);
         let all = iproduct!(&lots, &values).map(|(lot, value)| [bidder, *lot, *value]);
         let distinct = all.filter(|it| it.iter().map(|column| column.position).all_unique());
         readings.extend(distinct.take(MAX_OFFERED));
@@ -404,6 +441,8 @@ fn lots<'c, 't>(names: &[&'c Column<'t>], bidders: &Column) -> Vec<&'c Column<'t
     candidates.order_by_key(|it| {
         (
             it.is_headed(&["status", "state", "result", "currency", "channel"]),
+            !it.may_name,
+            it.different == 1,
             !it.has_repeats,
             !it.is_headed_as_ids(),
             !it.is_headed_as_lots() && !it.is_headed_as_references(),

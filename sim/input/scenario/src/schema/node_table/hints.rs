@@ -71,7 +71,13 @@ impl Given<'_> {
     /// The key that gives an attribute from the first column that has one of its words.
     fn key(&self, (attribute, clues): Clue) -> Option<String> {
         let mut columns = self.table.columns.iter();
-        let column = columns.find(|column| words::has_any(column, clues))?;
+        let has_unit_of_speed = |column: &str| {
+            attribute == SPEED.0
+                && column.contains('/')
+                && units::split(column, Quantity::Speed).is_some()
+        };
+        let column =
+            columns.find(|column| words::has_any(column, clues) || has_unit_of_speed(column))?;
         let key = overlay::copying(attribute, column, None);
         if attribute != SPEED.0 || units::split(column, Quantity::Speed).is_some() {
             return Some(key);
