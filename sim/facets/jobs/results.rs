@@ -301,8 +301,11 @@ pub fn warnings(run: &Run, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Strin
 
 /// Says if the deadline is too short for any answer.
 fn unanswered(outcome: &JobsOutcome) -> Option<String> {
-    let states = || outcome.jobs.iter().map(|job| job.state);
-    (states().all_equal_value() == Ok(JobState::NoAnswer)).then(|| {
+    let is_unanswered = |(job, record): (u32, &JobRecord)| {
+        let is_late = record.state == JobState::Waiting && outcome.late_bidders.contains_key(&job);
+        record.bids_received == Some(0) && (record.state == JobState::NoAnswer || is_late)
+    };
+    (!outcome.jobs.is_empty() && (0..).zip(&outcome.jobs).all(is_unanswered)).then(|| {
         "No answer met the `deadline`. It must be longer than a round trip to the nearest bidders."
             .to_owned()
     })

@@ -210,7 +210,8 @@ impl Describe for Auctions {
             derived.push((key.to_owned(), (lease / SECOND).to_string()));
         }
         Characteristics {
-            quiet_period: Some(lease.saturating_mul(quiet_leases(run))),
+            quiet_period: Some(lease.saturating_mul(quiet_leases(run)))
+                .max(time_to_release(plan, workload)),
             quiet_period_while_jobs_wait: may_leave_jobs_to_coordinators(run, workload)
                 .then(|| lease.saturating_mul(LEASES_AFTER_LOSS))
                 .max(time_to_meet_deadline(plan)),
@@ -244,6 +245,14 @@ fn time_to_meet_deadline(plan: &Plan) -> Option<Nanos> {
     let for_awards = deadline.saturating_mul(attempts * (attempts + 1));
     let for_bids = time_to_hear_farthest_bid(plan, deadline);
     Some(for_retries.max(for_bids).saturating_add(for_awards))
+}
+
+/// Under the raw transport, how long the nodes of a job may keep its capacity because releases get lost.
+fn time_to_release(plan: &Plan, workload: &Workload) -> Option<Nanos> {
+    let deadline = ContractNet::deadline(&plan.bidding.parameters)?;
+    let has_workers = workload.kinds.iter().any(|kind| kind.demands.len() > 1);
+    let is_lossy = plan.transport() == Transport::Raw && plan.network.impairment.worst_loss() > 0.0;
+    (has_workers && is_lossy).then(|| time_to_hear_farthest_bid(plan, deadline))
 }
 
 /// How long a job must be announced again and again under the raw transport until a bid has almost

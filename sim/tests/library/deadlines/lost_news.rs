@@ -13,7 +13,7 @@ const GANG: &str = "request: {nodes: {a: {demand: {cpu: 1}}, b: {demand: {cpu: 1
                     conditions: [{diff: {nodes: [a, b]}}, {diff: {nodes: [b, c]}}, {diff: {nodes: [a, c]}}]";
 
 #[test]
-fn a_gang_whose_node_does_not_answer_never_lacks_capacity_and_leaks_none() {
+fn a_gang_whose_node_does_not_answer_never_lacks_capacity() {
     let mut unanswered = 0;
     for seed in 0..cases("HUDDLE_SCHEDULES", 300) {
         let dice = &mut Dice { seed, thrown: 0 };
@@ -43,10 +43,26 @@ bidding: {{strategy: {{contract_net: {{reach: all, deadline: {}, attempts: {}}}}
             );
             unanswered += usize::from(record.state == JobState::NoAnswer);
         }
-        let last = outcome.time_series.last().expect("a run has samples");
-        assert_eq!(last.allocated, [0], "seed {seed}\n{text}");
     }
     assert!(unanswered > 0);
+}
+
+#[test]
+fn a_run_lasts_until_the_last_release_has_arrived_and_blames_no_short_deadline() {
+    let text = format!(
+        "{}workload: {{jobs: {{job: {{{GANG}}}}}, lifetime: 2s, until: {{jobs: 1}}}}
+network: {{latency: 2ms, loss: 0.5, transport: raw}}
+bidding: {{strategy: {{contract_net: {{reach: all, deadline: 20s}}}}}}
+",
+        line(&[1; 3])
+    );
+    for seed in 0..50 {
+        let (summary, outcome) = run(&text, seed);
+        let mut reservations = outcome.reservations.iter();
+        assert!(reservations.all(|it| it.to.is_some()), "seed {seed}");
+        let mut warnings = summary.warnings.iter();
+        assert!(!warnings.any(|it| it.contains("round trip")), "seed {seed}");
+    }
 }
 
 #[test]

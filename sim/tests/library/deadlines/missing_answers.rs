@@ -118,3 +118,66 @@ bidding: {{strategy: {strategy}}}
         }
     }
 }
+
+#[test]
+fn late_bids_never_break_a_hard_spread() {
+    let mut started = 0;
+    for seed in 0..cases("HUDDLE_SCHEDULES", 300) {
+        let dice = &mut Dice { seed, thrown: 0 };
+        let count = 2 + dice.below(4);
+        let zones = 2 + dice.below(count - 1);
+        let nodes = (0..count).map(|node| format!("n{node}: {{cpu: 99, zone: z{}}}", node % zones));
+        let edges = (1..count).map(|node| format!("[n0, n{node}]"));
+        let skew = 1 + dice.below(2);
+        let text = format!(
+            "container: {{nodes: {{{}}}, edges: [{}]}}
+resources: {{cpu: {{}}}}
+credits: -1
+workload:
+  jobs: {{job: {{demand: {{cpu: 1}}, entry: n0, where: [{{spread: {{attribute: zone, skew: {skew}}}}}]}}}}
+  arrivals: {{interval: 20s}}
+  until: {{jobs: 8}}
+network: {{latency: {{uniform: [5ms, 40ms]}}, loss: {}}}
+bidding: {{strategy: {{contract_net: {{reach: all, deadline: 50ms}}}}, payment: {}}}
+",
+            nodes.format(", "),
+            edges.format(", "),
+            dice.pick(&[0.0, 0.3]),
+            dice.pick(&["none", "vcg"]),
+        );
+        let mut counts = vec![0; zones];
+        for record in run(&text, seed).1.jobs {
+            let Some(place) = record.places.first() else {
+                assert_eq!(record.state, JobState::NoAnswer, "seed {seed}\n{text}");
+                continue;
+            };
+            counts[place.node.index() % zones] += 1;
+            let (least, most) = counts
+                .iter()
+                .minmax()
+                .into_option()
+                .expect("there are zones");
+            assert!(most - least <= skew, "seed {seed}: {counts:?}\n{text}");
+            started += 1;
+        }
+    }
+    assert!(started > 0);
+}
+
+#[test]
+fn a_deadline_that_no_bid_meets_gets_a_warning_also_if_jobs_wait() {
+    for when_full in ["refuse", "wait"] {
+        let text = format!(
+            "{}workload: {{jobs: {{job: {{demand: {{cpu: 1}}, entry: n0}}}}, until: {{jobs: 1}}, when_full: {when_full}}}
+network: {{latency: 30ms}}
+bidding: {{strategy: {{contract_net: {{deadline: 50ms}}}}}}
+",
+            line(&[0, 1])
+        );
+        let warnings = run(&text, 0).0.warnings;
+        assert!(
+            warnings.iter().any(|it| it.contains("round trip")),
+            "{text}"
+        );
+    }
+}

@@ -49,7 +49,7 @@ pub fn explain(run: &Run, outcome: &mut JobsOutcome, is_complete: bool) {
 fn explain_own_fates(outcome: &mut JobsOutcome) {
     let [too_expensive, no_answer, abandoned] = [
         "too expensive: the best bids ask for more than the job is worth",
-        "answers missed the `deadline`, and none of the `attempts` found a place without them",
+        "bids or confirmations were late or lost, and none of the `attempts` found a place without them",
         "abandoned: it had not started when its `patience` ended",
     ]
     .map(|reason| {

@@ -82,6 +82,22 @@ impl Relations {
         &self.list
     }
 
+    /// The same conditions for a node that may not have heard of every place. A hard `spread` then
+    /// allows only what it would if one of those had no job.
+    pub fn with_unseen_places(&self) -> Self {
+        let mut cautious = self.clone();
+        for relation in &mut cautious.list {
+            // One that lists its values knows by itself whether it has seen all.
+            if let Composition::Spread { values, among, .. } = &mut relation.composition
+                && relation.enforce == Enforce::Hard
+                && values.is_empty()
+            {
+                among.count = usize::MAX;
+            }
+        }
+        cautious
+    }
+
     /// Whether the best node is simply the one that bids most.
     pub fn is_plain(&self) -> bool {
         self.list.is_empty() && !self.has_preferences

@@ -1,9 +1,10 @@
 //! How a holder chooses among the bids that have reached it, and what it agrees to pay.
 
+use std::borrow::Cow;
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-use huddle_model::job::affinity::{Peer, TieBreak};
+use huddle_model::job::affinity::{Peer, Relations, TieBreak};
 use huddle_model::job::{Deal, Kind, NoDeal, Offer, Offers, ReceivedBids};
 use huddle_model::order::OrderSlice;
 use huddle_model::{ContainerId, Credits, FreeCapacity, Hosts, LinkOffer, Value, link_loads};
@@ -146,6 +147,17 @@ impl Step<'_> {
         others.filter_map(Claim::kind_and_peer).collect()
     }
 
+    /// The conditions of a job towards others. A node that has missed the deadline may be in a place that
+    /// a `spread` must not pass over.
+    fn relations<'j>(&self, job: &'j Job) -> Cow<'j, Relations> {
+        let holding = self.node.held.get(&job.id);
+        if holding.is_some_and(|it| it.lacks_answers) {
+            Cow::Owned(job.terms.relations.with_unseen_places())
+        } else {
+            Cow::Borrowed(&job.terms.relations)
+        }
+    }
+
     /// The best bid on a job of one task whose conditions look at other jobs, or at other bids.
     fn choose_beside_others<'b>(&self, job: &Job, bids: &'b [Bid]) -> Option<&'b Bid> {
         let present: Vec<Peer> = bids.iter().filter_map(Bid::peer).collect();
@@ -155,7 +167,7 @@ impl Step<'_> {
             .iter()
             .filter_map(|bid| Some((bid.node, bid.credits?)))
             .partition(|(_, credits)| *credits > BEST_LAST_RESORT);
-        let relations = &job.terms.relations;
+        let relations = self.relations(job);
         let best = relations.best(&job.kind, &present, &others, &usual, &last_resorts)?;
         bids.iter().find(|bid| bid.node == best)
     }
@@ -177,10 +189,10 @@ impl Step<'_> {
     fn offers(&self, job: &Job, bids: &[Bid], counts: impl Fn(&Bid) -> bool) -> Offers {
         let counted = bids.iter().filter(|bid| counts(bid));
         let received: Offers = counted.filter_map(Bid::offer).collect();
-        let relations = &job.terms.relations;
-        if relations.is_plain() {
+        if job.terms.relations.is_plain() {
             return received;
         }
+        let relations = self.relations(job);
         let present: Vec<Peer> = bids.iter().filter_map(Bid::peer).collect();
         let quotes: Vec<_> = received.iter().map(|it| (it.node, it.bid)).collect();
         let mut allowed = relations.offers(&job.kind, &present, &self.peers(job), &quotes);
