@@ -116,7 +116,8 @@ pub trait Kind: Send + Sync {
     }
 
     /// What is compared if the user names nothing, as for `--with`.
-    fn default_contenders(&self) -> &'static str;
+    /// The largest problem has so many `pairs` of a container node and a request node.
+    fn default_contenders(&self, pairs: usize) -> &'static str;
 
     /// Whether a comparison also records its first two variants, to show them side by side.
     fn is_compared_side_by_side(&self) -> bool {

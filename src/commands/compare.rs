@@ -151,10 +151,6 @@ pub struct Arguments {
     results: ResultOptions,
 }
 
-/// `classic` is a default contender up to so many pairs of a container node and a request node.
-/// Beyond that, it takes longer than all the others together.
-const MAX_CLASSIC_PAIRS: usize = 200;
-
 /// One `--with`.
 #[derive(Clone, Debug)]
 pub struct Contenders(Vec<Contender>);
@@ -187,7 +183,7 @@ fn contenders_help() -> String {
         .collect();
     let [of_requests, of_jobs, of_missions] =
         [WorkKinds::Request, WorkKinds::Jobs, WorkKinds::World]
-            .map(|kind| registry.kind_named(kind).default_contenders());
+            .map(|kind| registry.kind_named(kind).default_contenders(0));
     format!(
         "The strategies and solvers to compare, separated by commas; can be given several \
          times.\n\nSettings follow the name: NAME:KEY=VALUE:KEY=VALUE. A strategy has its \
@@ -294,13 +290,11 @@ impl Arguments {
         if with.is_empty() && self.vary.is_empty() {
             // Those of a mission include strategies for planned routes, but not the other way round.
             let last = strategies.kind_named(kinds[kinds.len() - 1]);
-            with = contenders(last.default_contenders(), strategies)
+            let pairs = |plan: &Plan| plan.instance.container.len() * plan.instance.request.len();
+            let pairs = plans.clone().map(pairs).max().unwrap_or(0);
+            with = contenders(last.default_contenders(pairs), strategies)
                 .map_err(Failure::Input)?
                 .0;
-            let pairs = |plan: &Plan| plan.instance.container.len() * plan.instance.request.len();
-            if plans.clone().any(|plan| pairs(plan) > MAX_CLASSIC_PAIRS) {
-                with.retain(|one| one.name() != "classic");
-            }
             let can_run = |one: &Contender| plans.clone().all(|plan| one.can_run(plan, strategies));
             // If none can, they all stay, and are refused with their reasons.
             if with.iter().any(can_run) {

@@ -190,7 +190,7 @@ impl Kind for JobsKind {
         explain::explain(plan, &outcome, question, answers)
     }
 
-    fn default_contenders(&self) -> &'static str {
+    fn default_contenders(&self, _: usize) -> &'static str {
         "central,contract_net:reach=1..3"
     }
 

@@ -89,7 +89,7 @@ impl Kind for MissionKind {
         missions::explain::explain(stored, question, answers)
     }
 
-    fn default_contenders(&self) -> &'static str {
+    fn default_contenders(&self, _: usize) -> &'static str {
         "exchange,cbba,ssi,nearest,central"
     }
 }

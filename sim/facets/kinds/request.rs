@@ -145,7 +145,13 @@ impl Kind for RequestKind {
         true
     }
 
-    fn default_contenders(&self) -> &'static str {
-        "coalition,classic,cbba,exchange,exact,greedy"
+    fn default_contenders(&self, pairs: usize) -> &'static str {
+        /// Beyond that, `classic` takes longer than all the others together.
+        const MAX_CLASSIC_PAIRS: usize = 200;
+        if pairs > MAX_CLASSIC_PAIRS {
+            "coalition,cbba,exchange,exact,greedy"
+        } else {
+            "coalition,classic,cbba,exchange,exact,greedy"
+        }
     }
 }
