@@ -5,6 +5,7 @@
 //! its result is kept.
 
 mod builder;
+mod frontier;
 mod tree;
 
 use std::collections::BTreeMap;
@@ -30,6 +31,8 @@ pub struct Map {
     /// By edge, the node at which it starts, and its length.
     sources: Vec<u32>,
     lengths: Vec<f64>,
+    /// The lower quartile of the lengths above 0.
+    short_edge: f64,
     /// By the ends of a curved edge, its corners between them.
     bends: BTreeMap<[u32; 2], Vec<Place>>,
     /// The nodes of the largest strongly connected component, in ascending order.
@@ -141,6 +144,14 @@ impl Map {
     /// [`distance`](Self::distance). The rest of a path is the path from any of its nodes.
     pub fn path(&self, from: u32, to: u32) -> Option<Vec<u32>> {
         self.tree(to).path(from)
+    }
+
+    /// The same distance to a target that is needed only once. Nothing is kept.
+    pub fn distance_once(&self, from: u32, to: u32) -> f64 {
+        match self.trees[to as usize].get() {
+            Some(tree) => tree.distance(from),
+            None => Tree::grow(self, to, Some(from)).distance(from),
+        }
     }
 
     /// The same path for a target that is needed only once, such as a random waypoint. The search

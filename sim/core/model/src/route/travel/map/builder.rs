@@ -86,6 +86,7 @@ impl MapBuilder {
         }
         Map {
             core: largest_component(nodes, self.edges),
+            short_edge: lower_quartile(&lengths),
             names: self.names,
             places: self.places,
             has_coordinates: !self.lacks_coordinates,
@@ -96,6 +97,20 @@ impl MapBuilder {
             trees: repeat_with(OnceLock::new).take(nodes).collect(),
         }
     }
+}
+
+/// That of the lengths above 0; 1 if there are none.
+fn lower_quartile(lengths: &[f64]) -> f64 {
+    let mut lengths: Vec<f64> = lengths
+        .iter()
+        .copied()
+        .filter(|it| it.is_normal())
+        .collect();
+    if lengths.is_empty() {
+        return 1.0;
+    }
+    let position = lengths.len() / 4;
+    *lengths.select_nth_unstable_by(position, f64::total_cmp).1
 }
 
 /// The nodes of the largest strongly connected component, in ascending order; of equally large ones,

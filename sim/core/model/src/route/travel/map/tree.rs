@@ -1,10 +1,11 @@
 //! The shortest paths from all nodes to one target, by Dijkstra's algorithm on the reversed edges.
+//!
+//! That of petgraph keeps distances in a hash table, and takes four to five times as long.
 
-use std::cmp::Reverse;
-use std::collections::BinaryHeap;
 use std::iter::successors;
 
 use super::Map;
+use super::frontier::Frontier;
 
 /// A shortest-path tree. Both lists are by node.
 pub struct Tree {
@@ -16,32 +17,32 @@ pub struct Tree {
 
 impl Tree {
     /// Searches the whole map, or only until the path from one node is known.
-    #[cold]
+    #[inline(never)]
     pub fn grow(map: &Map, target: u32, until: Option<u32>) -> Self {
         let mut distances = vec![f64::INFINITY; map.node_count()].into_boxed_slice();
         let mut next = vec![target; map.node_count()].into_boxed_slice();
         distances[target as usize] = 0.0;
-        // Distances are not negative, so their bits have the same order.
-        let entry = |distance: f64, node: u32| {
-            Reverse(u128::from(distance.to_bits()) << 64 | u128::from(node))
-        };
-        let mut frontier = BinaryHeap::from([entry(0.0, target)]);
-        while let Some(Reverse(nearest)) = frontier.pop() {
-            let (distance, node) = (f64::from_bits((nearest >> 64) as u64), nearest as u32);
-            if distance > distances[node as usize] {
-                // A shorter path has been found since this entry was made.
-                continue;
-            }
-            if until == Some(node) {
+        let mut frontier = Frontier::new(map.short_edge);
+        frontier.push((target, 0.0));
+        let mut nearest = Vec::new();
+        while frontier.take_nearest(&mut nearest) {
+            if until.is_some_and(|node| frontier.has_passed(distances[node as usize])) {
                 break;
             }
-            let edges = map.incoming(node);
-            for (source, length) in map.sources[edges.clone()].iter().zip(&map.lengths[edges]) {
-                let further = distance + length;
-                if further < distances[*source as usize] {
-                    distances[*source as usize] = further;
-                    next[*source as usize] = node;
-                    frontier.push(entry(further, *source));
+            for (node, distance) in nearest.drain(..) {
+                if distance > distances[node as usize] {
+                    // A shorter path has been found since, with which the node comes again.
+                    continue;
+                }
+                let edges = map.incoming(node);
+                let sources = &map.sources[edges.clone()];
+                for (source, length) in sources.iter().zip(&map.lengths[edges]) {
+                    let further = distance + length;
+                    if further < distances[*source as usize] {
+                        distances[*source as usize] = further;
+                        next[*source as usize] = node;
+                        frontier.push((*source, further));
+                    }
                 }
             }
         }
