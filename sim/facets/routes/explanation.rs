@@ -62,7 +62,8 @@ pub struct Cost {
     pub stop: usize,
     /// When it starts, in seconds.
     pub starts_s: f64,
-    /// The distance that it adds.
+    /// The distance that it adds. That of a shortcut is negative, and infinite if the other tasks
+    /// have no way without it.
     pub detour: f64,
     /// Its own worth, less its reserve and what later tasks lose by the delay, in credits.
     pub gain: f64,
@@ -102,7 +103,10 @@ impl<'a> TaskExplainer<'a> {
             let robot = robot.ok_or_else(|| Mismatch::ContainerNode(name.clone()))?;
             let tasks = visits.iter().map(|visit| problem.request.find(&visit.task));
             let tasks: Vec<_> = tasks.collect::<Option<_>>().ok_or(Mismatch::RequestNodes)?;
-            let route = problem.schedule(robot, &tasks).ok_or(Mismatch::Routes)?;
+            let route = problem
+                .schedule(robot, &tasks)
+                .ok_or(Mismatch::Routes)?
+                .drivable();
             let is_close = |one: f64, other: f64| (one - other).abs() <= 1e-6 + one.abs() * 1e-12;
             let is_same = route.visits.iter().zip(visits).all(|(now, then)| {
                 is_close(seconds(now.starts), then.starts_s) && is_close(now.worth, then.worth)
@@ -179,7 +183,7 @@ impl<'a> TaskExplainer<'a> {
             cost: Cost {
                 stop: position + 1,
                 starts_s: seconds(with.visits[position].starts),
-                detour: (with.length() - rest.length()).max(0.0),
+                detour: with.travel.detour(rest.length(), with.length()),
                 gain: (self.problem.welfare_of_route(with) - self.problem.welfare_of_route(&rest))
                     .to_f64(),
                 ends_s: seconds(with.finish().ends),
@@ -217,14 +221,23 @@ impl<'a> TaskExplainer<'a> {
     ) -> String {
         let objective = self.problem.route_objective();
         let before: Score = self.routes.values().map(|it| objective.score(it)).sum();
-        let rest = self.routes.iter().map(|(robot, route)| {
-            if Some(*robot) == holder {
-                objective.score(&without(route, task))
-            } else {
-                objective.score(route)
+        let mut routes = self.routes.clone();
+        if let Some(route) = holder.and_then(|holder| routes.get_mut(&holder)) {
+            let is_feasible = route.check().is_ok();
+            *route = without(route, task);
+            if is_feasible && route.check().is_err() {
+                return "the route of the holder would not be feasible without the task".to_owned();
             }
-        });
-        let after = rest.sum::<Score>() + addition.bid;
+        }
+        let mut added = addition.bid;
+        if self.problem.travel().has_shortcuts() {
+            // A bid does not say by how much a route gets shorter or faster.
+            let mut tasks = self.tasks_of(rival);
+            tasks.insert(addition.position, task);
+            routes.extend(self.problem.schedule(rival, &tasks).map(|it| (rival, it)));
+            added = Score::NOTHING;
+        }
+        let after = routes.values().map(|it| objective.score(it)).sum::<Score>() + added;
 
         // Each route is rounded to millionths by itself.
         let gain = match holder {

@@ -443,6 +443,16 @@ impl Route {
         self.finish().length
     }
 
+    /// The route up to the first trip for which there is no way.
+    pub fn drivable(mut self) -> Self {
+        let visits = self.visits.len();
+        self.visits.retain(|visit| visit.travelled.is_finite());
+        if self.visits.len() < visits || self.length().is_infinite() {
+            self.robot.end = None;
+        }
+        self
+    }
+
     /// The sum of the discounted credits of its tasks.
     pub fn worth(&self) -> Credits {
         Credits::rounded(self.visits.iter().map(|visit| visit.worth).sum())

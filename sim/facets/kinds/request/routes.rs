@@ -20,10 +20,12 @@ pub fn text(explanation: &TaskExplanation, start_s: f64, is_json: bool) -> Strin
         Some(holder) => {
             let robot = styled_name(GOOD, &holder.node);
             let [stop, starts, detour, gain, _] = cells(holder.cost, start_s);
-            format!(
-                "\n{task} is done by {robot}: stop {stop}, at {starts}; it adds {detour} to the \
-                 distance, and {gain} to the welfare\n"
-            )
+            let effect = if holder.cost.detour.is_finite() {
+                format!("it adds {detour} to the distance, and {gain} to the welfare")
+            } else {
+                "without it, there is no way between the other places of the route".to_owned()
+            };
+            format!("\n{task} is done by {robot}: stop {stop}, at {starts}; {effect}\n")
         }
         None => {
             let why = printable(explanation.undone.as_deref().unwrap_or_default());

@@ -105,10 +105,10 @@ fn best_bid(
     let bid_of = |node: ContainerId| {
         let host = problem.container.host(node);
         let credits = as_bid.value(host, request).ok()?;
-        if problem.routes.is_none() {
+        if problem.routes.is_none() || problem.travel().has_shortcuts() {
             return Some(credits);
         }
-        // No robot gets to a task sooner than on a route of its own.
+        // Without shortcuts, no robot gets to a task sooner than on a route of its own.
         let task = Task::read(
             problem.travel(),
             request,

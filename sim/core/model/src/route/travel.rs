@@ -91,6 +91,16 @@ impl Travel {
         destination.map_or(0.0, |to| self.distance(task.place, to))
     }
 
+    /// What a task adds to the length of a route, which is negative only for a shortcut.
+    pub fn detour(&self, without: f64, with: f64) -> f64 {
+        if self.has_shortcuts() {
+            with - without
+        } else {
+            // Anything less is a rounding error.
+            (with - without).max(0.0)
+        }
+    }
+
     /// How near two tasks are: the shorter of the trips from the end of one to the other.
     pub fn gap(&self, one: &Task, other: &Task) -> f64 {
         let there = self.distance(one.last_place(), other.place);

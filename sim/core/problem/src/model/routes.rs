@@ -16,7 +16,7 @@ pub struct Addition {
     pub starts: Nanos,
     /// Its own worth, less its reserve and what later tasks lose by the delay.
     pub gain: Credits,
-    /// The distance that it adds.
+    /// The distance that it adds. That of a shortcut is negative.
     pub detour: f64,
     /// When the robot is then done.
     pub ends: Nanos,
@@ -104,7 +104,7 @@ impl Instance {
             }
             let gain = Credits::rounded(worth(&after) - worth(&before));
             let Finish { length, ends } = after.finish();
-            let length = (length - before.length()).max(0.0);
+            let length = self.travel().detour(before.length(), length);
             let addition = Addition {
                 position,
                 starts: after.visits[position].starts,

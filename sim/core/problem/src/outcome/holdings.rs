@@ -84,10 +84,13 @@ impl Holdings {
         Self::of(problem, holders.map(|node| (node, view)))
     }
 
-    /// The route that each robot drives, with its times; none if the problem has no routes.
+    /// The route that each robot drives, with its times; none if the problem has no routes. An invalid
+    /// route ends where there is no way on.
     pub fn routes(&self, problem: &Instance) -> impl Iterator<Item = (ContainerId, Route)> {
         let held = self.by_node.iter();
-        held.filter_map(|(robot, tasks)| Some((*robot, problem.schedule(*robot, tasks)?)))
+        held.filter_map(|(robot, tasks)| {
+            Some((*robot, problem.schedule(*robot, tasks)?.drivable()))
+        })
     }
 
     /// The rules that these holdings break, first those against several holders. Reserves are

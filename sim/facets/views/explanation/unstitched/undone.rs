@@ -12,47 +12,58 @@ use super::Unstitched;
 use crate::routes::limits::RouteLimits;
 
 impl Unstitched<'_> {
-    /// Why none of the robots that bid on a task has it on its route.
-    pub(super) fn why_undone(&self, robots: &[ContainerId], task: RequestId) -> String {
-        let mut best_alone = None;
-        let mut obstacles: BTreeMap<Insertion, u64> = BTreeMap::new();
+    /// Those of the `robots` that could do a task if it were their only one. If none could, or only
+    /// for nothing, that is why it stays undone, however the run has ended.
+    pub(super) fn able_alone(
+        &self,
+        robots: &[ContainerId],
+        task: RequestId,
+    ) -> Result<Vec<ContainerId>, String> {
+        let mut best = None;
+        let mut able = Vec::new();
         for &robot in robots {
             let host = self.problem.container.host(robot);
             if let Ok(alone) = self.problem.tender.route(host, &[task]) {
-                best_alone = best_alone.max(Some(alone.worth()));
-                *obstacles
-                    .entry(self.best_insertion(robot, task))
-                    .or_default() += 1;
+                best = best.max(Some(alone.worth()));
+                able.push(robot);
             }
+        }
+        match best {
+            None => Err(self.why_infeasible_alone(robots, task)),
+            Some(Credits::ZERO) if self.problem.route_objective() == RouteObjective::Reward => {
+                Err(format!(
+                    "{} could do it alone, but its discounted worth rounds to 0 credits; give it \
+                     more `credits`, or set `routes.discount` nearer to 1",
+                    counted(able.len() as u64, "robot")
+                ))
+            }
+            Some(_) => Ok(able),
+        }
+    }
+
+    /// Why none of the robots that are [able](Self::able_alone) to do a task has it on its route.
+    pub(super) fn why_undone(&self, robots: &[ContainerId], task: RequestId) -> String {
+        let mut obstacles: BTreeMap<Insertion, u64> = BTreeMap::new();
+        for &robot in robots {
+            *obstacles
+                .entry(self.best_insertion(robot, task))
+                .or_default() += 1;
         }
         let is_timed = obstacles
             .keys()
             .any(|it| matches!(it, Insertion::Late | Insertion::Overtime));
-        let able = counted(obstacles.values().sum(), "robot");
-        match best_alone {
-            None => self.why_infeasible_alone(robots, task),
-            Some(Credits::ZERO) if self.problem.route_objective() == RouteObjective::Reward => {
-                format!(
-                    "{able} could do it alone, but its discounted worth rounds to 0 credits; give it \
-                 more `credits`, or set `routes.discount` nearer to 1"
-                )
-            }
-            Some(_) => {
-                let mut obstacles = obstacles.into_iter().map(|(insertion, robots)| {
-                    let expiry = if insertion == Insertion::Late {
-                        self.limits().expiry()
-                    } else {
-                        ""
-                    };
-                    format!("{} {}{expiry}", count(robots), insertion.words())
-                });
-                let obstacles = obstacles.join(", ");
-                let times = only_if(is_timed, self.limits().times_of(task));
-                format!(
-                    "{able} could do it alone, but none added it to its route: {obstacles}{times}"
-                )
-            }
-        }
+        let mut obstacles = obstacles.into_iter().map(|(insertion, robots)| {
+            let expiry = if insertion == Insertion::Late {
+                self.limits().expiry()
+            } else {
+                ""
+            };
+            format!("{} {}{expiry}", count(robots), insertion.words())
+        });
+        let able = counted(robots.len() as u64, "robot");
+        let obstacles = obstacles.join(", ");
+        let times = only_if(is_timed, self.limits().times_of(task));
+        format!("{able} could do it alone, but none added it to its route: {obstacles}{times}")
     }
 
     /// Why a task fits on no route, even if it is the only one.
@@ -70,7 +81,14 @@ impl Unstitched<'_> {
             ))
         });
         let why = self.limits().why_infeasible(task, alone);
-        why.unwrap_or_else(|| "no node that bids on it is a robot".to_owned())
+        match why {
+            // It might still be done by way of other tasks.
+            Some(why) if self.problem.travel().has_shortcuts() => {
+                format!("on a route of its own, {why}")
+            }
+            Some(why) => why,
+            None => "no node that bids on it is a robot".to_owned(),
+        }
     }
 
     /// What keeps robots from tasks, in words.
