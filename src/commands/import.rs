@@ -57,9 +57,10 @@ OR-Library:
   are minimised.
 
 TSPLIB:
-  One file of the type TSP, with distances EUC_2D, EUC_3D or CEIL_2D. As in
-  mTSPLib, all robots start and end at city 1, the longest tour is minimised,
-  and distances are not rounded.
+  One file of the type TSP or ATSP. As in mTSPLib, all robots start and end at
+  city 1, and the longest tour is minimised. The distances EUC_2D, EUC_3D and
+  CEIL_2D are straight lines, and are not rounded. GEO, ATT and EXPLICIT are
+  those of TSPLIB, and become a matrix.
 
 Anything that a scenario cannot express is reported on standard error and in
 the first lines of the scenario. A graph alone needs no import; use
@@ -113,7 +114,7 @@ pub fn import(arguments: Arguments, console: &mut Console) -> Result<Exit, Failu
     let cities = single.filter(|source| tsplib::is_tsplib(&source.text));
     let assignment = single.filter(|source| cities.is_none() && gap::is_gap(&source.text));
     if cities.is_none() && robots.is_some() {
-        bail!("--robots is for one file of TSPLIB, which has a line `NODE_COORD_SECTION`");
+        bail!("--robots is for one file of TSPLIB, which has a line `EDGE_WEIGHT_TYPE`");
     }
     if assignment.is_none() && (instance.is_some() || minimise) {
         bail!("--instance and --minimise are for one file of OR-Library, which holds only numbers");
@@ -150,7 +151,7 @@ pub fn import(arguments: Arguments, console: &mut Console) -> Result<Exit, Failu
         Err(files) => bail!(
             "there are no Kubernetes objects in {}; graph_stitcher has three files: CONTAINER \
              REQUEST MAPPING; a file of OR-Library holds only numbers, and one of TSPLIB has a line \
-             `NODE_COORD_SECTION`",
+             `EDGE_WEIGHT_TYPE`",
             if files.len() == 1 {
                 "this file"
             } else {

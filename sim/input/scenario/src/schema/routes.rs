@@ -42,12 +42,12 @@ words!(RouteObjective {
 
 section! {
     /// What a container node takes has an order. It leaves its `x`, `y` and `z`, and travels at its
-    /// `speed`, in their unit per second: in straight lines, unless there is a map or a matrix. It may have a shift (`earliest`, `latest`) and
-    /// an end point (`end_x`, `end_y`, `end_z`). Request nodes have a place, and may have a time window
-    /// for their start (`earliest`, `latest`) and a `duration`. A delivery has a destination (`to_x`, `to_y`,
-    /// `to_z`). All request nodes are optional. Places may also be given by `latitude` and `longitude`, or
-    /// on a map and in a matrix by `place`, and times as `08:00` or as dates. Routes begin with
-    /// the earliest shift.
+    /// `speed`, in their unit per second: in straight lines, unless there is a map or a matrix. It may
+    /// have a shift (`earliest`, `latest`) and an end point (`end_x`, `end_y`, `end_z`). Request nodes
+    /// have a place, and may have a time window for their start (`earliest`, `latest`), a `duration`,
+    /// and as deliveries a destination (`to_x`, `to_y`, `to_z`). All request nodes are optional. Places
+    /// may also be given by `latitude` and `longitude`, or on a map and in a matrix by `place`, and
+    /// times as `08:00` or as dates. Routes begin with the earliest shift.
     Routes("routes") {
         /// `reward`: the highest welfare; `distance`: the most tasks, on the shortest routes;
         /// `makespan`: the most tasks, with the earliest end of the last robot. Ties go to the shorter
@@ -67,12 +67,12 @@ section! {
         /// a graph file or a grid, along whose shortest paths robots travel; an edge has a `length`, by
         /// default the distance of its ends
         "map" = travel::MAP.such_as(&["maps/city.graphml", "{file: maps/floor.map, cell: 0.5}"]),
-        /// a square table with the length of the trip from each row to each column; an empty cell
-        /// means no way. Without `times`, these follow from `speed`, by default 1
-        "distances" = Text.such_as(&["distances.csv"]),
+        /// a square table, as a file or a list of rows, with the length of the trip from each row to each
+        /// column; an empty cell means no way. Without `times`, these follow from `speed`, by default 1
+        "distances" = travel::MATRIX.such_as(&["distances.csv", "[[0, 4], [5, 0]]"]),
         /// the same with the times of the trips, for every robot. Without `distances`, these follow
         /// from `speed`, by default 1
-        "times" = Text.such_as(&["times.csv"]),
+        "times" = travel::MATRIX.such_as(&["times.csv"]),
         ..Routes::default()
     }
 }

@@ -23,7 +23,7 @@ use crate::schema::calendar;
 pub const MAX_ROWS: usize = 5_000;
 
 /// The largest number in a cell. Sums stay finite.
-const MAX_NUMBER: f64 = 1e100;
+pub const MAX_NUMBER: f64 = 1e100;
 
 /// A square table.
 #[derive(Debug)]
@@ -42,6 +42,16 @@ pub enum Measure {
     Distance,
     /// Plain numbers are in a unit of this many seconds.
     Time(f64),
+}
+
+impl Measure {
+    /// What a plain number is multiplied by.
+    pub fn unit(self) -> f64 {
+        match self {
+            Self::Distance => 1.0,
+            Self::Time(seconds) => seconds,
+        }
+    }
 }
 
 /// A line below the first one. Only its first cell may be a name.
@@ -114,10 +124,9 @@ pub fn parse(text: &str, measure: Measure) -> Result<Square, ParseError> {
     let row_names = has_row_names.then(|| unique(lines.iter().map(|line| &line.first)));
     let row_names = row_names.transpose()?;
     let is_named = has_row_names || has_column_names;
-    let numbers = || (0..size).map(|row| row.to_string().into()).collect();
     let names = column_names
         .or_else(|| row_names.clone())
-        .unwrap_or_else(numbers);
+        .unwrap_or_else(|| numbered(size));
 
     let mut cells = vec![f64::INFINITY; size * size];
     for (position, Line { first, mut rest }) in lines.into_iter().enumerate() {
@@ -153,12 +162,16 @@ pub fn parse(text: &str, measure: Measure) -> Result<Square, ParseError> {
     })
 }
 
+/// The names of rows that have none.
+pub fn numbered(rows: usize) -> IndexSet<Box<str>> {
+    (0..rows).map(|row| row.to_string().into()).collect()
+}
+
 /// The distance or the seconds in a cell; `None` if it is empty.
 fn read_cell(table: &CsvTable, cell: &Cell, measure: Measure) -> Result<Option<f64>, ParseError> {
     let text = &*cell.text;
     let number = match (table.number(cell), measure) {
-        (Some(number), Measure::Distance) => Some(number),
-        (Some(number), Measure::Time(unit)) => Some(number * unit),
+        (Some(number), _) => Some(number * measure.unit()),
         _ if words::is_missing(text) => return Ok(None),
         _ if untyped::is_infinite(text) && !text.starts_with('-') => return Ok(None),
         (None, Measure::Time(_)) if !calendar::is_short_time(text) => calendar::elapsed(text),
@@ -225,7 +238,8 @@ fn unique<'c>(
     Ok(names)
 }
 
-fn not_square(at: usize, rows: usize, line: &str, count: usize, noun: &str) -> ParseError {
+/// The error at a byte that a `line` has not one `noun` for each row.
+pub fn not_square(at: usize, rows: usize, line: &str, count: usize, noun: &str) -> ParseError {
     let message = format!(
         "the matrix is not square: it has {}, but {line} has {}",
         counted(rows as u64, "row"),

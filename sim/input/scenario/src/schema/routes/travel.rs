@@ -27,6 +27,11 @@ const KEYS: [&str; 3] = ["map", "distances", "times"];
 /// What is valid under `routes.map`.
 pub const MAP: Form = Form::Any(&[Form::Text, MapSource::FORM]);
 
+/// What is valid under `routes.distances` and `routes.times`.
+pub const MATRIX: Form = Form::Any(&[Form::Text, Form::List(&Form::List(&CELL, 1), 1)]);
+
+const CELL: Form = Form::Any(&[Form::Number(0.0, matrix::MAX_NUMBER), Form::Nothing]);
+
 section! {
     /// A map, and how its file is read.
     struct MapSource("routes.map") {
@@ -141,7 +146,9 @@ fn read_map(at: &Cursor) -> Option<(PathBuf, MapFile)> {
             Some((path, file))
         }
         Err(diagnostics) => {
-            diagnostics.into_iter().for_each(|it| named.report(it));
+            for diagnostic in diagnostics {
+                named.report(diagnostic);
+            }
             None
         }
     }
@@ -189,7 +196,37 @@ fn read_matrices(at: &Cursor, routes: &Cursor, robots: &mut ContainerBuilder) ->
     Some(Locator::in_matrix(Travel::Matrix(Arc::new(matrix))))
 }
 
+/// Reads a matrix that is written as a list of rows.
+fn read_rows(at: &Cursor, measure: Measure) -> Option<Square> {
+    let size = at.node.items().len();
+    let mut cells = Vec::new();
+    for (position, row) in at.list()?.enumerate() {
+        let values = row.list()?;
+        if values.len() != size {
+            let error = matrix::not_square(0, size, "this one", values.len(), "value");
+            return row.fail(error.message, error.hint);
+        }
+        for (column, cell) in values.enumerate() {
+            cells.push(if !cell.is_null() {
+                cell.number()?.abs() * measure.unit()
+            } else if column == position {
+                0.0
+            } else {
+                f64::INFINITY
+            });
+        }
+    }
+    Some(Square {
+        names: matrix::numbered(size),
+        is_named: false,
+        cells,
+    })
+}
+
 fn read_square(at: &Cursor, measure: Measure) -> Option<Square> {
+    if at.is_list() {
+        return read_rows(at, measure);
+    }
     let (path, text) = read_file(at, at.text()?)?;
     let square = match matrix::parse(&text, measure) {
         Ok(square) => square,
