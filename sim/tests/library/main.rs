@@ -73,6 +73,7 @@ mod support;
 mod table_roles;
 mod takes_effect;
 mod transport;
+mod travel;
 mod unread_messages;
 mod views;
 mod windows;

@@ -83,6 +83,11 @@ fn scenarios() -> Vec<(PathBuf, Value)> {
         "jobs-at-places",
         "lossy-routes",
         "costly-links",
+        "streets",
+        "one-way-streets",
+        "floor",
+        "floor-without-diagonals",
+        "travel-times",
         "walks",
     ]
     .map(|name| workspace().join(format!("sim/tests/library/schema/{name}.yaml")));

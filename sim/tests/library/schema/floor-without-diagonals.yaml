@@ -1,0 +1,7 @@
+# A grid whose cells have four neighbours.
+version: 1
+name: floor-without-diagonals
+container: {nodes: {r: {type: r, place: "0,0", speed: 1}}}
+request: {nodes: {visit: {type: t, place: "2,0"}}}
+mapping: {t: r}
+routes: {map: {file: floor.map, neighbours: 4}}
