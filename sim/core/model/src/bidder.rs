@@ -12,9 +12,9 @@ use std::fmt;
 use std::sync::Arc;
 
 use crate::job::{Distance, Distances, JobRef};
-use crate::route::Place;
+use crate::route::{Place, Robot};
 use crate::time::Nanos;
-use crate::{Attributes, ContainerId, Demand, Expression, RequestNode, Resource, Value};
+use crate::{Attributes, ContainerId, Demand, Expression, RequestNode, Resource, Tender, Value};
 
 pub use bidders::{BidderFailure, Bidders, Position, Won};
 
@@ -123,6 +123,8 @@ pub struct Seat {
     pub position: Option<Place>,
     /// In a mission, the names of the tasks on the route that the robot drives, in order.
     pub route: Vec<Arc<str>>,
+    /// If the node is a robot, where its trips begin.
+    pub origin: Option<Origin>,
     /// The resources of the scenario.
     pub resources: Arc<[Resource]>,
     /// What it had free of each when it last bid, in millionths.
@@ -132,6 +134,17 @@ pub struct Seat {
     /// For random choices. It follows from the seed of the run, and differs between nodes.
     pub seed: u64,
     recorded: Vec<(String, f64)>,
+}
+
+/// Where a robot can set off for a task.
+#[derive(Clone, Debug)]
+pub struct Origin {
+    /// The tasks, and how robots [travel](Tender::travel).
+    pub tender: Arc<Tender>,
+    /// Its place is its start. In a mission, it is where the robot is after its work or its edge.
+    pub robot: Robot,
+    /// How long it takes to finish that edge.
+    pub rest_of_edge: Nanos,
 }
 
 impl Seat {

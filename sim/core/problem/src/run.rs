@@ -100,6 +100,10 @@ fn seat(bidders: &Bidders, plan: &Plan, problems: &[Arc<Instance>], seed: u64) -
         .workload()
         .map_or(&plan.instance.resources, |it| &it.resources);
     let mut seated = bidders.seated(nodes, resources, seed);
+    if plan.instance.routes.is_some() {
+        let hosts = container.nodes().map(|node| container.host(node));
+        seated.place_robots(&plan.instance.tender, hosts);
+    }
     if plan.work.kind() == WorkKinds::World {
         for node in container.nodes() {
             if let Some(start) = Place::of(container.attributes_of(node)) {

@@ -12,7 +12,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 
-use super::{Bidder, BidderSpec, Description, Lot, Seat};
+use super::{Bidder, BidderSpec, Description, Lot, Origin, Seat};
 use crate::job::{Deal, Distances, JobRef, Kind, Place, Shape};
 use crate::random::{Purpose, draw};
 use crate::time::Nanos;
@@ -188,6 +188,7 @@ impl Bidders {
                 free: resources.iter().map(amount).collect(),
                 attributes,
                 position: None,
+                origin: None,
                 route: Vec::new(),
                 resources: Arc::clone(&resources),
                 now: 0,
@@ -228,6 +229,31 @@ impl Bidders {
 
     fn now(&self) -> Nanos {
         self.now.load(Ordering::Relaxed)
+    }
+
+    /// Tells the bidders of the robots of a problem where these start.
+    pub fn place_robots<'a>(&self, tender: &Tender, hosts: impl Iterator<Item = Host<'a>>) {
+        let tender = Arc::new(tender.clone());
+        for host in hosts {
+            if let Some(Some(member)) = self.state().members.get_mut(host.id.index()) {
+                member.seat.origin = tender.robot(host).map(|robot| Origin {
+                    tender: Arc::clone(&tender),
+                    robot,
+                    rest_of_edge: 0,
+                });
+            }
+        }
+    }
+
+    /// Tells the bidder of a robot in a mission where it can set off anew, and for how long it must
+    /// follow its edge to get there.
+    pub fn move_origin(&self, robot: ContainerId, place: route::Place, rest_of_edge: Nanos) {
+        if let Some(Some(member)) = self.state().members.get_mut(robot.index())
+            && let Some(origin) = &mut member.seat.origin
+        {
+            origin.robot.place = place;
+            origin.rest_of_edge = rest_of_edge;
+        }
     }
 
     /// Tells the bidder of a robot in a mission where it is, and which tasks of the request are on
