@@ -187,4 +187,7 @@ fn locate_at_end(bidders: &Bidders, log: &MissionLog, request: &Request) {
             bidders.locate(ContainerId::at(robot), end.place, request, route);
         }
     }
+    for (robot, next) in log.turning_points.iter().enumerate() {
+        bidders.move_origin(ContainerId::at(robot), next.place, next.at - log.ended_at);
+    }
 }

@@ -1,7 +1,7 @@
 //! The key `mission.area`.
 
 use huddle_missions::{Area, Idle};
-use huddle_problem::model::route::Place;
+use huddle_problem::model::route::{Map, Place};
 use huddle_problem::wording::amount;
 use huddle_scenario::schema::prelude::*;
 
@@ -10,7 +10,7 @@ const BOUNDS: Form = Form::Pair(&Form::Number(-1e12, 1e12));
 
 section! {
     /// A rectangle, in the unit of `x` and `y`. With latitudes, these are metres east and north of
-    /// the middle of the robots.
+    /// the middle of the robots, or of their map.
     struct Rectangle("mission.area") {
         /// the lowest and the highest `x`
         x: (f64, f64) = BOUNDS.required().such_as(&["[-700, 700]"]) => read_bounds,
@@ -61,6 +61,10 @@ impl WrittenArea {
                 y: (0.0, height),
             },
         };
+        if let Some(map) = at.travel().map() {
+            check_nodes(at, map, area);
+            return area;
+        }
         let diagonal = Place::diagonal(area.corners());
         let is_far = |robot: &Explorer| area.distance(robot.start.z, robot.start) > diagonal;
         if let Self::Size(size) = *self
@@ -123,6 +127,26 @@ fn around(robots: &[Explorer], (width, height): (f64, f64)) -> Area {
         x: bounds(|place| place.x, width),
         y: bounds(|place| place.y, height),
     }
+}
+
+/// Refuses an area in which a map has no waypoint.
+fn check_nodes(at: &Cursor, map: &Map, area: Area) {
+    if map.places().iter().any(|place| area.contains(*place)) {
+        return;
+    }
+    let bounds = |axis: fn(&Place) -> f64| {
+        let ends = map.places().iter().map(axis).minmax().into_option();
+        let (low, high) = ends.unwrap_or_default();
+        format!("[{}, {}]", low.floor(), high.ceil())
+    };
+    at.refuse(
+        "no node of the map lies in this area",
+        Some(format!(
+            "without `area`, robots explore the whole map, which is `{{x: {}, y: {}}}`",
+            bounds(|place| place.x),
+            bounds(|place| place.y)
+        )),
+    );
 }
 
 /// Refuses a robot whose journey to a waypoint could outlast the longest run: its end cannot be

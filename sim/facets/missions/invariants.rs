@@ -1,12 +1,12 @@
 //! The invariants of a mission. They read its log and its events, and nothing of the world's state.
 
 use huddle_missions::Briefing;
-use huddle_missions::log::{MissionLog, Visit};
+use huddle_missions::log::{MissionLog, Visit, Waypoint};
 use huddle_problem::model::ContainerId;
 use huddle_problem::model::order::OrderItems;
-use huddle_problem::model::route::Place;
+use huddle_problem::model::route::{Map, Place};
 use huddle_problem::outcome::Outcome;
-use huddle_problem::plan::{RuntimeKind, SECOND};
+use huddle_problem::plan::{Nanos, RuntimeKind, SECOND};
 use huddle_record::InvariantSummary;
 use itertools::Itertools;
 
@@ -18,17 +18,33 @@ use crate::milliseconds;
 const ROUNDING: f64 = 4.0;
 
 pub fn check(briefing: &Briefing, log: &MissionLog, outcome: &Outcome) -> Vec<InvariantSummary> {
-    let speed = |node| briefing.robot(node).map_or(0.0, |robot| robot.speed);
+    let nodes = briefing.instance.container.nodes();
     let checker = Checker {
         briefing,
         log,
-        speeds: briefing.instance.container.nodes().map(speed).collect(),
+        speeds: nodes.map(|node| top_speed(briefing, log, node)).collect(),
     };
-    invariant::summarise([
+    let on_map = briefing.travel().map();
+    let on_map = on_map.map(|map| ("on_the_map", status(checker.off_the_map(map))));
+    let always = [
         ("within_speed", status(checker.speeding())),
         ("tasks_done_properly", status(checker.improper_visit())),
         ("messages_within_range", checker.links(outcome)),
-    ])
+    ];
+    invariant::summarise(always.into_iter().chain(on_map))
+}
+
+/// How fast the coordinates of a node change. An edge of a map can be shorter than it looks.
+fn top_speed(briefing: &Briefing, log: &MissionLog, node: ContainerId) -> f64 {
+    let speed = briefing.robot(node).map_or(0.0, |robot| robot.speed);
+    if !briefing.is_on_map() {
+        return speed;
+    }
+    let pieces = log.trajectories[node.index()].array_windows();
+    let speeds = pieces
+        .filter(|[from, to]| from.at < to.at)
+        .map(|[from, to]| from.place.distance(to.place) * SECOND as f64 / (to.at - from.at) as f64);
+    speeds.fold(speed, f64::max)
 }
 
 fn status(counterexample: Option<String>) -> Status {
@@ -61,11 +77,15 @@ impl Checker<'_> {
             .nodes()
             .zip(&self.log.trajectories)
         {
+            let speed = self.briefing.robot(node).map_or(0.0, |robot| robot.speed);
             for (from, to) in trajectory.iter().tuple_windows() {
-                let reach = self.speeds[node.index()] * (to.at - from.at) as f64 / SECOND as f64;
-                if from.place.distance(to.place)
-                    > reach * (1.0 + 1e-11) + self.tolerance(node, to.place)
-                {
+                let reach = speed * (to.at - from.at) as f64 / SECOND as f64;
+                let length = if self.briefing.is_on_map() {
+                    to.driven * (1.0 - 1e-11) - from.driven
+                } else {
+                    from.place.distance(to.place)
+                };
+                if length > reach * (1.0 + 1e-11) + self.tolerance(node, to.place) {
                     return Some(format!(
                         "{} is too fast after {} ms",
                         self.name(node),
@@ -75,6 +95,42 @@ impl Checker<'_> {
             }
         }
         None
+    }
+
+    /// A robot that gets from one node to the next by anything but the whole edge between them.
+    fn off_the_map(&self, map: &Map) -> Option<String> {
+        let nodes = self.briefing.instance.container.nodes();
+        for (node, trajectory) in nodes.zip(&self.log.trajectories) {
+            let passed = trajectory
+                .iter()
+                .filter_map(|it| Some((it.place.node?, it)));
+            for ((from, before), (to, after)) in passed.tuple_windows() {
+                let edge = map.edge(from, to).map(|edge| edge.length);
+                let length = if from == to { Some(0.0) } else { edge };
+                let tolerance = 1e-9 * after.driven;
+                if length.is_none_or(|it| (after.driven - before.driven - it).abs() > tolerance) {
+                    return Some(format!(
+                        "{} does not follow an edge from {} to {} after {} ms",
+                        self.name(node),
+                        map.name(from),
+                        map.name(to),
+                        milliseconds(before.at)
+                    ));
+                }
+            }
+        }
+        None
+    }
+
+    /// Where a node is at a moment. An edge of the length 0 takes it to several places at once.
+    fn places(&self, node: ContainerId, at: Nanos) -> impl Iterator<Item = Place> + Clone {
+        let mut passed: &[Waypoint] = &[];
+        if self.briefing.is_on_map() {
+            let trajectory = &self.log.trajectories[node.index()];
+            passed = &trajectory[trajectory.partition_point(|it| it.at < at)..];
+        }
+        let passed = passed.iter().take_while(move |it| it.at == at);
+        std::iter::once(self.log.place(node, at)).chain(passed.map(|it| it.place))
     }
 
     fn improper_visit(&self) -> Option<String> {
@@ -141,21 +197,24 @@ impl Checker<'_> {
         let started = visit.started.unwrap_or(visit.ended);
         let host = self.briefing.instance.container.host(visit.robot);
         let duration = self.briefing.duration(host, visit.task);
-        let is_away = |at| {
-            self.log.place(visit.robot, at).distance(task.place)
-                > self.tolerance(visit.robot, task.place)
+        let is_away = |at, place: Place| {
+            let mut places = self.places(visit.robot, at);
+            places.all(|it| it.distance(place) > self.tolerance(visit.robot, place))
         };
+        let left = visit.left.unwrap_or(visit.ended);
         if started < self.briefing.appearances[visit.task.index()] {
             Some("before it appears")
         } else if started < task.earliest || task.latest.is_some_and(|latest| started > latest) {
             Some("outside its window")
-        } else if duration.is_none_or(|duration| visit.ended - started < duration) {
+        } else if duration.is_none_or(|duration| left - started < duration) {
             Some("in less than its duration")
-        } else if [started, started.midpoint(visit.ended), visit.ended]
+        } else if [started, started.midpoint(left), left]
             .into_iter()
-            .any(is_away)
+            .any(|at| is_away(at, task.place))
         {
             Some("from another place")
+        } else if is_away(visit.ended, task.last_place()) {
+            Some("without going to its destination")
         } else {
             None
         }
@@ -177,9 +236,11 @@ impl Checker<'_> {
         let fixed = self.briefing.fixed_links();
         let is_out_of_range = |&(at, [from, to]): &(_, [ContainerId; 2])| {
             let link = plan.instance.container.link(from, to);
-            let [one, other] = [from, to].map(|node| self.log.place(node, at));
-            let is_near = one.distance(other)
-                <= range * (1.0 + 1e-11) + self.tolerance(from, one) + self.tolerance(to, other);
+            let mut pairs = self.places(from, at).cartesian_product(self.places(to, at));
+            let is_near = pairs.any(|(one, other)| {
+                one.distance(other)
+                    <= range * (1.0 + 1e-11) + self.tolerance(from, one) + self.tolerance(to, other)
+            });
             !is_near && !link.is_some_and(|link| fixed.contains(link as usize))
         };
         if let Some((at, ends)) = messages.deliveries().filter(is_out_of_range).min() {

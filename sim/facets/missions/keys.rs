@@ -19,10 +19,11 @@ section! {
         /// within this distance, a robot sees which tasks are open, in work or done
         sensing: f64 = Number(0.0, 1e12).or("0").such_as(&["300"]),
         /// what a robot without a route does: `wait`, `return` to its start, or `explore` random
-        /// waypoints. One with an end point goes there instead of waiting or returning
+        /// waypoints, on a map nodes from which it can return. One with an end point goes there
+        /// instead of waiting or returning
         idle: WhenIdle = Word(&["wait", "return", "explore"]).or("wait"),
         /// what robots explore: a rectangle, or its width and height. It then begins at `x` and `y` of
-        /// 0, or lies around the robots if they have latitudes
+        /// 0, or lies around the robots if they have latitudes. On a map, the default is all of it
         area: Option<WrittenArea> = WrittenArea::FORM.such_as(&["[1400, 1000]", "{x: [-700, 700], y: [0, 1000]}"]),
         /// the time after which the built-in strategies pass news on, and repeat what a neighbour
         /// has not confirmed; a slow radio prolongs it
@@ -80,7 +81,8 @@ impl Keys for Missions {
         }
         let area = written.area.zip(section.get("area"));
         let area = area.map(|(area, at)| area.locate(&at, idle));
-        if idle == Idle::Explore && !section.has("area") {
+        let has_map = at.get("routes").is_some_and(|routes| routes.has("map"));
+        if idle == Idle::Explore && !section.has("area") && !has_map {
             section
                 .get("idle")
                 .unwrap_or(section)

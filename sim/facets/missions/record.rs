@@ -150,6 +150,9 @@ pub struct TaskRecord {
     pub x: f64,
     /// Its place.
     pub y: f64,
+    /// The `x` and `y` of its destination, if it is a delivery.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub to: Option<(f64, f64)>,
     /// How many robots it needs at once.
     #[serde(default = "one")]
     pub robots: usize,
@@ -182,6 +185,10 @@ pub struct VisitRecord {
     pub arrived_ms: f64,
     /// When it begins to work, if it does.
     pub started_ms: Option<f64>,
+    /// When it sets off for the destination of a delivery, if it does. It carries the load until the
+    /// visit is over.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub left_ms: Option<f64>,
     /// When the visit is over.
     pub ended_ms: f64,
     /// What came of it.
@@ -274,7 +281,7 @@ impl MissionRecord {
         }
         for visit in &mut self.visits {
             let ends = [&mut visit.arrived_ms, &mut visit.ended_ms];
-            times.extend(chain(ends, &mut visit.started_ms));
+            times.extend(chain!(ends, &mut visit.started_ms, &mut visit.left_ms));
         }
         times.extend(self.progress.iter_mut().map(|row| &mut row.time_ms));
         times.extend(self.channel.iter_mut().map(|row| &mut row.time_ms));
@@ -318,12 +325,13 @@ impl MissionRecord {
         doers
     }
 
-    /// The `x` and `y` of all waypoints and tasks.
+    /// The `x` and `y` of all waypoints, tasks and destinations.
     pub(super) fn places(&self) -> impl Iterator<Item = (f64, f64)> {
         let waypoints = self.robots.iter().flat_map(|robot| &robot.trajectory);
         chain!(
             waypoints.map(|[_, x, y, _]| (*x, *y)),
-            self.tasks.iter().map(|task| (task.x, task.y))
+            self.tasks.iter().map(|task| (task.x, task.y)),
+            self.tasks.iter().filter_map(|task| task.to)
         )
     }
 

@@ -110,6 +110,9 @@ pub fn record(briefing: &Briefing, log: &MissionLog, run: &Run) -> MissionRecord
         name: briefing.instance.request.name(id).to_owned(),
         x: briefing.tasks[id.index()].place.x,
         y: briefing.tasks[id.index()].place.y,
+        to: briefing.tasks[id.index()]
+            .destination
+            .map(|to| (to.x, to.y)),
         robots: briefing.teams[id.index()].size(),
         types: types(&briefing.teams[id.index()]).collect(),
         appears_ms: milliseconds(briefing.appearances[id.index()]),
@@ -122,6 +125,7 @@ pub fn record(briefing: &Briefing, log: &MissionLog, run: &Run) -> MissionRecord
         robot: visit.robot.index(),
         arrived_ms: milliseconds(visit.arrived),
         started_ms: visit.started.map(milliseconds),
+        left_ms: visit.left.map(milliseconds),
         ended_ms: milliseconds(visit.ended),
         outcome: visit.outcome,
         is_under_way: log.under_way.contains(&position),
@@ -200,7 +204,7 @@ fn robots(briefing: &Briefing, log: &MissionLog, run: &Run) -> Vec<RobotRecord> 
     let has_types = briefing.teams.iter().flat_map(types).next().is_some();
     let container = &run.plan.instance.container;
     let mut robots = Vec::new();
-    for (node, trajectory) in container.nodes().zip(&log.trajectories) {
+    for node in container.nodes() {
         let outages = run
             .events()
             .map(|events| events.outages(node))
@@ -214,8 +218,9 @@ fn robots(briefing: &Briefing, log: &MissionLog, run: &Run) -> Vec<RobotRecord> 
                 (to <= log.ended_at).then(|| milliseconds(to)),
             )
         };
-        let waypoints = trajectory
-            .iter()
+        let waypoints = log
+            .corners(node)
+            .into_iter()
             .map(|it| [milliseconds(it.at), it.place.x, it.place.y, it.place.z]);
         let kind = container.attributes_of(node).kind().filter(|_| has_types);
         robots.push(RobotRecord {

@@ -4,7 +4,7 @@ use std::io;
 use std::path::Path;
 
 use huddle_missions::Briefing;
-use huddle_missions::log::MissionLog;
+use huddle_missions::log::{MissionLog, Waypoint};
 use huddle_record::file::write_rows;
 use serde::Serialize;
 
@@ -12,20 +12,32 @@ use super::record::MissionRecord;
 use crate::milliseconds;
 
 #[derive(Default, Serialize)]
-struct FlatRow<'a> {
+struct WaypointRow<'a> {
     robot: &'a str,
     time_ms: f64,
     x: f64,
     y: f64,
 }
 
+/// The column of a mission with heights.
 #[derive(Default, Serialize)]
-struct SpatialRow<'a> {
-    robot: &'a str,
-    time_ms: f64,
-    x: f64,
-    y: f64,
+struct Height {
     z: f64,
+}
+
+/// The columns of a mission on a map.
+#[derive(Default, Serialize)]
+struct OnMap<'a> {
+    /// The name of the node, unless the robot is on an edge.
+    place: Option<&'a str>,
+    /// How far the robot has driven.
+    distance: f64,
+}
+
+/// The column of a mission with deliveries.
+#[derive(Default, Serialize)]
+struct Departure {
+    left_ms: Option<f64>,
 }
 
 #[derive(Default, Serialize)]
@@ -44,51 +56,8 @@ pub fn write(
     log: &MissionLog,
     record: &MissionRecord,
 ) -> io::Result<()> {
-    let container = &briefing.instance.container;
-    let waypoints = container
-        .nodes()
-        .zip(&log.trajectories)
-        .flat_map(|(node, trajectory)| {
-            trajectory.iter().map(move |waypoint| SpatialRow {
-                robot: container.name(node),
-                time_ms: milliseconds(waypoint.at),
-                x: waypoint.place.x,
-                y: waypoint.place.y,
-                z: waypoint.place.z,
-            })
-        });
-    let path = folder.join("trajectories.csv");
-    let tasks = &briefing.instance.request.nodes;
-    if container.column("z").is_some() || tasks.iter().any(|task| task.attribute("z").is_some()) {
-        write_rows(&path, waypoints)?;
-    } else {
-        write_rows(
-            &path,
-            waypoints.map(
-                |SpatialRow {
-                     robot,
-                     time_ms,
-                     x,
-                     y,
-                     ..
-                 }| FlatRow {
-                    robot,
-                    time_ms,
-                    x,
-                    y,
-                },
-            ),
-        )?;
-    }
-    let visits = log.visits.iter().map(|visit| VisitRow {
-        task: briefing.instance.request.name(visit.task),
-        robot: container.name(visit.robot),
-        arrived_ms: milliseconds(visit.arrived),
-        started_ms: visit.started.map(milliseconds),
-        ended_ms: milliseconds(visit.ended),
-        outcome: visit.outcome.name(),
-    });
-    write_rows(&folder.join("visits.csv"), visits)?;
+    write_trajectories(&folder.join("trajectories.csv"), briefing, log)?;
+    write_visits(&folder.join("visits.csv"), briefing, log)?;
     if !record.channel.is_empty() {
         write_rows(&folder.join("channel.csv"), record.channel.iter().copied())?;
     }
@@ -96,4 +65,58 @@ pub fn write(
         &folder.join("progress.csv"),
         record.progress.iter().copied(),
     )
+}
+
+fn write_trajectories(path: &Path, briefing: &Briefing, log: &MissionLog) -> io::Result<()> {
+    let container = &briefing.instance.container;
+    let trajectories = container.nodes().zip(&log.trajectories);
+    let rows = trajectories.flat_map(|(node, trajectory)| {
+        trajectory
+            .iter()
+            .map(move |&Waypoint { at, place, driven }| {
+                let row = WaypointRow {
+                    robot: container.name(node),
+                    time_ms: milliseconds(at),
+                    x: place.x,
+                    y: place.y,
+                };
+                let on_map = OnMap {
+                    place: briefing.travel().name(place),
+                    distance: driven,
+                };
+                (row, Height { z: place.z }, on_map)
+            })
+    });
+    let mut tasks = briefing.instance.request.nodes.iter();
+    let mut waypoints = log.trajectories.iter().flatten();
+    let has_heights = container.column("z").is_some()
+        || tasks.any(|task| task.attribute("z").is_some())
+        || waypoints.any(|it| it.place.z != 0.0 && briefing.is_on_map())
+        || briefing.tasks.iter().any(|it| it.last_place().z != 0.0);
+    match (has_heights, briefing.is_on_map()) {
+        (false, false) => write_rows(path, rows.map(|(row, ..)| row)),
+        (true, false) => write_rows(path, rows.map(|(row, height, _)| (row, height))),
+        (false, true) => write_rows(path, rows.map(|(row, _, on_map)| (row, on_map))),
+        (true, true) => write_rows(path, rows),
+    }
+}
+
+fn write_visits(path: &Path, briefing: &Briefing, log: &MissionLog) -> io::Result<()> {
+    let rows = log.visits.iter().map(|visit| {
+        let row = VisitRow {
+            task: briefing.instance.request.name(visit.task),
+            robot: briefing.instance.container.name(visit.robot),
+            arrived_ms: milliseconds(visit.arrived),
+            started_ms: visit.started.map(milliseconds),
+            ended_ms: milliseconds(visit.ended),
+            outcome: visit.outcome.name(),
+        };
+        let left_ms = visit.left.map(milliseconds);
+        (row, Departure { left_ms })
+    });
+    if briefing.tasks.iter().any(|task| task.destination.is_some()) {
+        write_rows(path, rows)
+    } else {
+        write_rows(path, rows.map(|(row, _)| row))
+    }
 }

@@ -50,7 +50,14 @@ impl Undone<'_> {
                 return reason;
             }
         }
-        in_words(obstacle).to_owned()
+        self.in_words(obstacle).to_owned()
+    }
+
+    fn in_words(&self, obstacle: Obstacle) -> &'static str {
+        if obstacle == Obstacle::OutsideArea && self.briefing.is_on_map() {
+            return "never discovered, and out of sight from the nodes that robots explore";
+        }
+        in_words(obstacle)
     }
 }
 
@@ -68,6 +75,9 @@ fn in_words(obstacle: Obstacle) -> &'static str {
         Obstacle::Expired => "expired before a robot had done the work",
         Obstacle::Down => "the robots that could do the work are down",
         Obstacle::UsedUp => "no robot that is up has enough resources left",
+        Obstacle::NoWayLeft => {
+            "no way leads there from where the robots are that could do the work"
+        }
         Obstacle::NoLongerInReach => "no longer in reach, by a window, a shift or `max_length`",
         Obstacle::NotTaken => "within reach, but no robot that could do the work has taken it on",
         Obstacle::Planned => "still on the route of a robot when the run ended",

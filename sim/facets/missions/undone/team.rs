@@ -9,7 +9,7 @@ use huddle_problem::wording::{amount, count, counted, list};
 use huddle_screen::wording::at_most;
 use itertools::{Itertools, chain};
 
-use super::{Undone, in_words};
+use super::Undone;
 
 /// More robots are only counted.
 const MAX_NAMED: usize = 4;
@@ -35,11 +35,11 @@ impl Undone<'_> {
             _ if standstill.is_some() => standstill,
             Obstacle::Expired => Some(self.who_came_in_time()),
             Obstacle::NotAppeared | Obstacle::OutsideArea | Obstacle::Undiscovered => {
-                Some(in_words(obstacle).to_owned())
+                Some(self.in_words(obstacle).to_owned())
             }
             // The others describe the robot that came closest, which is not the one that is missing.
             _ if shortage.is_some() => None,
-            _ => Some(in_words(obstacle).to_owned()),
+            _ => Some(self.in_words(obstacle).to_owned()),
         };
         chain(state, shortage.map(|it| self.who_is_missing(it))).join("; ")
     }
@@ -148,6 +148,7 @@ impl Undone<'_> {
             (Obstacle::Worthless, _) => return format!("{name} bids no more than 0"),
             (Obstacle::Down, _) => return self.outage(robot, at),
             (Obstacle::UsedUp, _) => return self.lack(hindrance),
+            (Obstacle::NoWayLeft, _) => return format!("no way leads there from where {name} is"),
             (Obstacle::NoLongerInReach, Some(route)) => self.what_is_left(robot, route, at),
             (_, Some(route)) => self.limits.why_not(robot, route),
             (_, None) => None,
@@ -198,6 +199,9 @@ impl Undone<'_> {
                     self.limits.moment(robot.earliest)
                 ))
             }
+            Infeasible::TooLong if robot.max_length < Some(0.0) => Some(format!(
+                "the `max_length` of {name} is used up before the end of its edge"
+            )),
             Infeasible::TooLong => Some(format!(
                 "{name} would travel {}, and has {} of its `max_length` left",
                 amount(route.length()),

@@ -30,6 +30,11 @@ impl Area {
         }
     }
 
+    /// Whether a place lies in it, at any height.
+    pub fn contains(&self, place: Place) -> bool {
+        self.distance(place.z, place) == 0.0
+    }
+
     /// How close to a place a robot can come that explores at the height `z`.
     pub fn distance(&self, z: f64, place: Place) -> f64 {
         place.distance(Place {

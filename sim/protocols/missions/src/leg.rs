@@ -1,15 +1,25 @@
-//! The motion of a robot between two changes of course.
+//! The motion of a robot between two changes of course: a straight [`Line`], or a [`Path`] on a map.
 
-use huddle_model::motion::Quadratic;
-use huddle_model::route::{Place, Robot};
+mod line;
+mod path;
+
+use std::sync::Arc;
+
+use huddle_model::route::{Map, Place, Robot, Travel};
 use huddle_model::time::{Nanos, SECOND};
 use serde::{Deserialize, Serialize};
 
-/// Crossings that are further ahead, in seconds, lie beyond the end of any run.
-const HORIZON: f64 = 1e10;
+use self::line::Line;
+pub use self::line::Proximity;
+use self::path::Path;
+use crate::log::Waypoint;
 
-/// A straight line at a constant speed, after which the robot stands.
-#[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
+/// A journey may exceed what a robot has left by this share of its whole range, which comes from
+/// rounding.
+const ROUNDING: f64 = 1e-11;
+
+/// A journey at a constant speed, after which the robot stands.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Leg {
     pub from: Place,
     pub to: Place,
@@ -17,125 +27,259 @@ pub struct Leg {
     pub arrives: Nanos,
     /// How far the robot had driven before.
     pub driven: f64,
-}
-
-/// Where one point is relative to a sphere around another.
-pub struct Proximity {
-    pub is_within: bool,
-    /// When that changes, if it does before either point arrives.
-    pub changes_at: Option<Nanos>,
+    /// Its way on a map, unless it stands on a node. The path goes on after `to` if the robot stops
+    /// short of its target.
+    path: Option<Arc<Path>>,
 }
 
 impl Leg {
     /// Standing at a place from the beginning.
     pub fn standing(place: Place) -> Self {
+        Self::resting(Waypoint {
+            at: 0,
+            place,
+            driven: 0.0,
+        })
+    }
+
+    /// Standing at a waypoint from its time on. On a map, it must be a node.
+    pub fn resting(Waypoint { at, place, driven }: Waypoint) -> Self {
         Self {
             from: place,
             to: place,
-            departs: 0,
-            arrives: 0,
-            driven: 0.0,
+            departs: at,
+            arrives: at,
+            driven,
+            path: None,
         }
     }
 
     /// The leg of a robot that stops at a moment of this one.
     pub fn stopped(&self, now: Nanos) -> Self {
-        let place = self.place(now);
+        let rest = |path: &Arc<Path>| path.rest_of_edge(self.elapsed(now)).map(Arc::new);
         Self {
-            from: place,
-            to: place,
-            departs: now,
-            arrives: now,
-            driven: self.driven + self.from.distance(place),
+            path: self.path.as_ref().and_then(rest),
+            ..Self::resting(self.waypoint(now))
+        }
+    }
+
+    /// The leg of a robot that turns towards a place, and gets as far as its range and its shift allow.
+    /// On a map, it first finishes its edge, and stays at the end of that if there is no way.
+    pub fn turned(&self, travel: &Travel, robot: &Robot, target: Place, now: Nanos) -> Self {
+        let stop = self.stopped(now);
+        match travel.map() {
+            Some(map) => stop.along(map, robot, target),
+            None => stop.straight(robot, target),
+        }
+    }
+
+    fn straight(mut self, robot: &Robot, target: Place) -> Self {
+        let distance = self.from.distance(target);
+        let mut length = distance;
+        if let Some(max) = robot.max_length
+            && self.driven + distance > max * (1.0 + ROUNDING)
+        {
+            length = (max - self.driven).max(0.0);
+        }
+        self.arrives = self.departs.saturating_add(robot.travel_time(length));
+        if let Some(latest) = robot.latest
+            && self.arrives > latest
+        {
+            self.arrives = latest;
+            length = robot.speed * (latest - self.departs) as f64 / SECOND as f64;
+        }
+        self.to = if length < distance {
+            self.from.towards(target, length / distance)
+        } else {
+            target
+        };
+        self
+    }
+
+    fn along(self, map: &Map, robot: &Robot, target: Place) -> Self {
+        let start = self.path.map(Arc::unwrap_or_clone);
+        let mut path = start.unwrap_or_else(|| Path::at(self.from));
+        path.extend(map, robot, target);
+        let mut time = path.end().at;
+        if let Some(max) = robot.max_length {
+            time = path.time_for(max - self.driven, max * ROUNDING);
+        }
+        let arrives = self.departs.saturating_add(time);
+        let arrives = arrives.min(robot.latest.unwrap_or(Nanos::MAX));
+        Self {
+            to: path.waypoint(arrives - self.departs).place,
+            arrives,
+            path: Some(Arc::new(path)),
+            ..self
         }
     }
 
     pub fn is_moving(&self) -> bool {
-        self.from != self.to
+        // A path can lead back to where it began.
+        self.from != self.to || self.path.is_some() && self.departs < self.arrives
     }
 
+    /// Whether the robot has left the beginning of the leg by some moment.
+    pub fn has_moved(&self, now: Nanos) -> bool {
+        self.place(now) != self.from || self.path.is_some() && self.elapsed(now) > 0
+    }
+
+    /// For how long it has driven on this leg.
+    fn elapsed(&self, now: Nanos) -> Nanos {
+        now.min(self.arrives).saturating_sub(self.departs)
+    }
+
+    #[inline]
     pub fn place(&self, now: Nanos) -> Place {
-        if now >= self.arrives {
-            return self.to;
+        match &self.path {
+            Some(path) => path.waypoint(self.elapsed(now)).place,
+            // It stands on a node.
+            None if self.to.node.is_some() => self.to,
+            None => self.chord().place(now),
         }
-        let elapsed = now.saturating_sub(self.departs);
-        self.from.towards(
-            self.to,
-            elapsed as f64 / (self.arrives - self.departs) as f64,
-        )
     }
 
-    /// A robot on this leg, as it can set off anew at a moment.
+    /// Where the robot is, and how far it has driven in all.
+    #[inline]
+    pub fn waypoint(&self, now: Nanos) -> Waypoint {
+        let (place, length) = if let Some(path) = &self.path {
+            let waypoint = path.waypoint(self.elapsed(now));
+            (waypoint.place, waypoint.driven)
+        } else {
+            let place = self.place(now);
+            (place, self.from.distance(place))
+        };
+        Waypoint {
+            at: now,
+            place,
+            driven: self.driven + length,
+        }
+    }
+
+    /// Where and when the robot can turn next: at once, or on a map at the end of its edge.
+    #[inline]
+    pub fn turning_point(&self, now: Nanos) -> Waypoint {
+        let Some(path) = &self.path else {
+            return self.waypoint(now);
+        };
+        let elapsed = self.elapsed(now);
+        let node = path.next_node(elapsed);
+        Waypoint {
+            at: now.saturating_add(node.at.saturating_sub(elapsed)),
+            place: node.place,
+            driven: self.driven + node.driven,
+        }
+    }
+
+    /// A robot on this leg, as it can set off anew at a moment. If its range ends before the end of its
+    /// edge, its `max_length` is negative.
+    #[inline]
     pub fn robot_at(&self, robot: Robot, now: Nanos) -> Robot {
-        let stop = self.stopped(now);
+        let Waypoint { at, place, driven } = self.turning_point(now);
+        let is_on_map = place.node.is_some();
+        let left = |max: f64| {
+            if is_on_map && driven > max * (1.0 + ROUNDING) {
+                return max - driven;
+            }
+            (max - driven).max(0.0)
+        };
         Robot {
-            place: stop.to,
-            has_set_off: robot.has_set_off || stop.driven > 0.0,
-            earliest: robot.earliest.max(now),
-            max_length: robot.max_length.map(|max| (max - stop.driven).max(0.0)),
+            place,
+            // An edge can have the length 0.
+            has_set_off: robot.has_set_off || driven > 0.0 || place.node != robot.place.node,
+            earliest: robot.earliest.max(at),
+            max_length: robot.max_length.map(left),
             ..robot
         }
     }
 
-    /// The velocity per second; `None` while it stands.
-    fn velocity(&self, now: Nanos) -> Option<[f64; 3]> {
-        if now >= self.arrives {
-            return None;
+    /// Adds the way up to a moment to a trajectory that reaches to the beginning of this leg.
+    pub fn trace(&self, now: Nanos, trajectory: &mut Vec<Waypoint>) {
+        let mut add = |mut waypoint: Waypoint| {
+            let last = trajectory.last().expect("a trajectory has its start");
+            if self.path.is_none() {
+                waypoint.driven = last.driven + last.place.distance(waypoint.place);
+            }
+            // A leg of less than a nanosecond still counts towards the distance.
+            if last.at < waypoint.at || last.place != waypoint.place {
+                trajectory.push(waypoint);
+            }
+        };
+        if let Some(path) = &self.path {
+            for corner in &path.until(self.elapsed(now))[1..] {
+                add(Waypoint {
+                    at: self.departs + corner.at,
+                    place: corner.place,
+                    driven: self.driven + corner.driven,
+                });
+            }
         }
-        let seconds = (self.arrives - self.departs) as f64 / SECOND as f64;
-        Some(difference(self.to, self.from).map(|length| length / seconds))
+        add(self.waypoint(now));
     }
 
-    /// The least difference that coordinates on this leg can show.
-    fn resolution(&self) -> f64 {
-        let coordinates = [self.from, self.to].map(|Place { x, y, z, .. }| [x, y, z]);
-        let sizes = coordinates.as_flattened().iter().map(|it| it.abs());
-        sizes.fold(0.0, f64::max) * f64::EPSILON
+    #[inline]
+    fn chord(&self) -> Line {
+        Line {
+            from: self.from,
+            to: self.to,
+            departs: self.departs,
+            arrives: self.arrives,
+        }
+    }
+
+    /// The straight piece on which the robot is at a moment.
+    fn line(&self, now: Nanos) -> Line {
+        let path = match &self.path {
+            Some(path) if now < self.arrives => path,
+            _ => return self.chord(),
+        };
+        let [from, to] = path.piece(self.elapsed(now));
+        Line {
+            from: from.place,
+            to: to.place,
+            departs: self.departs + from.at,
+            arrives: self.departs.saturating_add(to.at),
+        }
+        .until(self.arrives)
     }
 
     /// Whether the points on two legs are within a distance of each other, and until when.
+    #[inline]
     pub fn proximity(&self, other: &Self, radius: f64, now: Nanos) -> Proximity {
-        let offset = difference(self.place(now), other.place(now));
-        let mut velocity = [0.0; 3];
-        let mut until = Nanos::MAX;
-        for (leg, sign) in [(self, 1.0), (other, -1.0)] {
-            if let Some(own) = leg.velocity(now) {
-                velocity = std::array::from_fn(|axis| velocity[axis] + sign * own[axis]);
-                until = until.min(leg.arrives);
-            }
+        if self.path.is_none() && other.path.is_none() {
+            return self.chord().proximity(&other.chord(), radius, now);
         }
-        let distance = Quadratic::squared_distance(offset, velocity);
-        // Robots that drive in formation at exactly this distance must not flicker by rounding.
-        let radius = radius * (1.0 + 1e-12);
-        let is_within = distance.start <= radius * radius;
-        if distance.square == 0.0 || radius == 0.0 {
-            return Proximity {
-                is_within,
-                changes_at: None,
+        self.proximity_on_map(other, radius, now)
+    }
+
+    /// The same, piece by piece.
+    fn proximity_on_map(&self, other: &Self, radius: f64, now: Nanos) -> Proximity {
+        let top_speed = |leg: &Self| leg.path.as_ref().map_or(0.0, |path| path.top_speed());
+        let speed = top_speed(self) + top_speed(other);
+        let mut at = now;
+        let mut lines = [self.line(at), other.line(at)];
+        let first = lines[0].proximity(&lines[1], radius, at);
+        let mut changes_at = first.changes_at;
+        while changes_at.is_none() && radius > 0.0 {
+            let corners = lines.iter().map(|line| line.arrives);
+            let Some(corner) = corners.filter(|corner| *corner > at).min() else {
+                break;
+            };
+            // Far from the edge of the sphere, many pieces can be skipped (conservative advancement).
+            let gap = (lines[0].place(at).distance(lines[1].place(at)) - radius).abs();
+            let safe = (0.99 * gap / speed * SECOND as f64) as Nanos;
+            at = corner.max(at.saturating_add(safe));
+            lines = [self.line(at), other.line(at)];
+            let there = lines[0].proximity(&lines[1], radius, at);
+            changes_at = if there.is_within == first.is_within {
+                there.changes_at
+            } else {
+                Some(at)
             };
         }
-        let seconds = match (distance.within(radius, HORIZON).first(), is_within) {
-            (Some((enters, _)), false) => Some(*enters),
-            (Some((_, leaves)), true) => Some(*leaves),
-            // It is on the edge, and leaves at once.
-            (None, true) => Some(0.0),
-            (None, false) => None,
-        };
-        // Far from the origin, places change in steps. To look again before the next one would
-        // find the same, once in every nanosecond.
-        let step = self.resolution().max(other.resolution()) / distance.square.sqrt();
-        // Rounded up, so that the change has happened by then.
-        let after = |seconds: f64| {
-            let nanos = (seconds.max(step) * SECOND as f64).ceil() as Nanos;
-            now.saturating_add(nanos.max(1))
-        };
         Proximity {
-            is_within,
-            changes_at: seconds.map(after).filter(|at| *at <= until),
+            changes_at,
+            ..first
         }
     }
-}
-
-fn difference(one: Place, other: Place) -> [f64; 3] {
-    [one.x - other.x, one.y - other.y, one.z - other.z]
 }

@@ -28,6 +28,7 @@ mod setup;
 mod steering;
 mod strategies;
 mod strategy;
+mod territory;
 mod world;
 
 pub use huddle_problem::plan::faults::Channel;

@@ -34,8 +34,13 @@ pub struct MissionLog {
     pub standstills: Vec<Standstill>,
     /// Why it was given up, if it was.
     pub given_up: Option<GivenUp>,
-    /// By node: a waypoint at the start, at every change of motion, and at the end.
+    /// By node: a waypoint at the start, at every change of motion, and at the end. On a map, there is
+    /// also one at every node and every bend that it passes.
     pub trajectories: Vec<Vec<Waypoint>>,
+    /// Whether distances are those of the edges of a map, and not those of the coordinates.
+    pub is_on_map: bool,
+    /// By node, where and when it could turn after the end: on a map, at the end of its edge.
+    pub turning_points: Vec<Waypoint>,
     /// In the order of their arrivals.
     pub visits: Vec<Visit>,
     /// The positions of the visits that only the end of the log has interrupted.
@@ -215,6 +220,8 @@ pub enum GivenUp {
     Stalled,
     /// This robot has explored [`MAX_WAYPOINTS`] random waypoints.
     Explored(ContainerId),
+    /// This robot has explored a map, and passed [`MAX_CORNERS`] nodes and bends.
+    Roamed(ContainerId),
 }
 
 /// What has kept a task from being done. Where robots have different ones, the last in this order
@@ -227,9 +234,9 @@ pub enum Obstacle {
     NoBid,
     /// Under `reward`, its bid is not above 0.
     Worthless,
-    /// Even a straight route from the robot's start is infeasible.
+    /// Even a direct route from the robot's start is infeasible.
     OutOfReach,
-    /// Nobody has sensed it, and it cannot be sensed from `mission.area`.
+    /// Nobody has sensed it, and it cannot be sensed from where robots explore.
     OutsideArea,
     /// Nobody has sensed it.
     Undiscovered,
@@ -239,7 +246,9 @@ pub enum Obstacle {
     Down,
     /// The robot has too little left of a resource.
     UsedUp,
-    /// A straight route from where the robot is at the end is infeasible.
+    /// The map has no way to it from where the robot is at the end.
+    NoWayLeft,
+    /// A direct route from where the robot is at the end is infeasible.
     NoLongerInReach,
     /// The robot could still do it, but its strategy has not taken it.
     NotTaken,
@@ -251,13 +260,50 @@ pub enum Obstacle {
 /// bounds their number.
 pub const MAX_WAYPOINTS: u64 = 100_000;
 
+/// The most nodes and bends of a map in the trajectory of a robot that explores, for the same reason.
+pub const MAX_CORNERS: usize = 1_000_000;
+
 /// A corner of a trajectory.
-#[derive(Clone, Copy, PartialEq, Debug)]
+#[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Waypoint {
     /// When the robot is there.
     pub at: Nanos,
     /// Where it is.
     pub place: Place,
+    /// How far it has driven by then.
+    pub driven: f64,
+}
+
+impl Waypoint {
+    /// The point of a trajectory at a moment. Of several waypoints at that moment, it is the last.
+    pub(crate) fn on(trajectory: &[Self], at: Nanos) -> Self {
+        let passed = trajectory.partition_point(|waypoint| waypoint.at <= at);
+        let from = trajectory[passed.saturating_sub(1)];
+        match trajectory.get(passed) {
+            Some(to) if from.at < at => from.towards(to, at),
+            _ => Self { at, ..from },
+        }
+    }
+
+    /// The point at a moment between this waypoint and a later one.
+    fn towards(&self, to: &Self, at: Nanos) -> Self {
+        let share = (at - self.at) as f64 / (to.at - self.at) as f64;
+        Self {
+            at,
+            place: self.place.towards(to.place, share),
+            driven: self.driven + share * (to.driven - self.driven),
+        }
+    }
+
+    /// Whether a robot that goes straight from one waypoint to another passes this one in time.
+    fn lies_between(&self, from: &Self, to: &Self) -> bool {
+        if from.at == self.at || self.at == to.at {
+            return false;
+        }
+        // Each of the times is rounded to a nanosecond.
+        let tolerance = 2.0 * from.place.distance(to.place) / (to.at - from.at) as f64;
+        from.towards(to, self.at).place.distance(self.place) <= tolerance
+    }
 }
 
 /// A robot comes to a task.
@@ -271,7 +317,9 @@ pub struct Visit {
     pub arrived: Nanos,
     /// When it begins to work, if it does.
     pub started: Option<Nanos>,
-    /// When the visit is over.
+    /// When it sets off for the destination of a delivery, if it does.
+    pub left: Option<Nanos>,
+    /// When the visit is over; a delivery is done at its destination.
     pub ended: Nanos,
     /// What came of it.
     pub outcome: VisitOutcome,
@@ -286,8 +334,8 @@ named! {
         Done = "done",
         /// Another robot had come first, or a whole team.
         Duplicate = "duplicate",
-        /// The robot or a member of its team crashed, left, or came to the end of its shift or of
-        /// the run.
+        /// The robot or a member of its team crashed, left, was stranded with its load, or came to
+        /// the end of its shift or of the run.
         Interrupted = "interrupted",
         /// The window of the task had closed.
         Late = "late",
@@ -324,10 +372,12 @@ impl MissionLog {
             vec![Waypoint {
                 at: 0,
                 place: briefing.start(node),
+                driven: 0.0,
             }]
         };
         Self {
             trajectories: container.nodes().map(start).collect(),
+            is_on_map: briefing.is_on_map(),
             radio: RadioLog::new(container.len()),
             ..Self::default()
         }
@@ -347,26 +397,34 @@ impl MissionLog {
 
     /// Where a node is at a moment.
     pub fn place(&self, node: ContainerId, at: Nanos) -> Place {
-        let trajectory = &self.trajectories[node.index()];
-        let passed = trajectory.partition_point(|waypoint| waypoint.at <= at);
-        let from = trajectory[passed.saturating_sub(1)];
-        match trajectory.get(passed) {
-            Some(to) => from
-                .place
-                .towards(to.place, (at - from.at) as f64 / (to.at - from.at) as f64),
-            None => from.place,
-        }
+        Waypoint::on(&self.trajectories[node.index()], at).place
     }
 
     /// How far a node has driven by a moment.
     pub fn distance(&self, node: ContainerId, until: Nanos) -> f64 {
-        let mut distance = 0.0;
-        for leg in self.trajectories[node.index()].windows(2) {
-            if leg[1].at > until {
-                return distance + leg[0].place.distance(self.place(node, until));
-            }
-            distance += leg[0].place.distance(leg[1].place);
+        let trajectory = &self.trajectories[node.index()];
+        let there = Waypoint::on(trajectory, until);
+        if self.is_on_map {
+            return there.driven;
         }
-        distance
+        let passed = trajectory.partition_point(|waypoint| waypoint.at <= until);
+        let last = trajectory[passed.saturating_sub(1)];
+        last.driven + last.place.distance(there.place)
+    }
+
+    /// The waypoints that it takes to draw a trajectory. On a map, these are not the nodes that a robot
+    /// passes in a straight line.
+    pub fn corners(&self, node: ContainerId) -> Vec<Waypoint> {
+        let mut corners: Vec<Waypoint> = Vec::new();
+        for next in &self.trajectories[node.index()] {
+            if let [.., from, last] = corners.as_slice()
+                && self.is_on_map
+                && last.lies_between(from, next)
+            {
+                corners.pop();
+            }
+            corners.push(*next);
+        }
+        corners
     }
 }

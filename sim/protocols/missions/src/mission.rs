@@ -13,6 +13,7 @@ use huddle_problem::run::Run;
 
 use crate::Area;
 use crate::strategies::scale::Fleet;
+use crate::territory::Territory;
 
 /// The section `mission` of a scenario.
 #[derive(Clone, Debug)]
@@ -23,7 +24,7 @@ pub struct Mission {
     pub sensing: f64,
     /// What a robot without a route does.
     pub idle: Idle,
-    /// What idle robots explore.
+    /// What idle robots explore. On a map, that is by default all of it.
     pub area: Option<Area>,
     /// The time after which the built-in strategies pass news on, or repeat what is not confirmed.
     pub beacon: Nanos,
@@ -92,6 +93,8 @@ pub struct Briefing {
     /// When each of them appears.
     pub appearances: Vec<Nanos>,
     pub(crate) fleet: Fleet,
+    /// What robots explore on a map, if they do.
+    pub(crate) territory: Option<Territory>,
     pub(crate) channel: Option<Channel>,
 }
 
@@ -126,8 +129,19 @@ impl Briefing {
         let mission = mission_of(plan).expect("the plan has a mission");
         let container = &plan.instance.container;
         let robot = |node| plan.instance.robot(container.host(node));
+        let travel = plan.instance.travel();
+        let territory = match (travel.map(), mission.idle) {
+            (Some(map), Idle::Explore) => Some(Territory::new(map, mission, tasks.len())),
+            _ => None,
+        };
+        let robots = container.nodes().filter_map(robot);
+        let fleet = match travel {
+            Travel::Straight => Fleet::new(robots, mission.area),
+            _ => Fleet::new(robots, None).on_map(travel, &tasks, territory.as_ref()),
+        };
         Arc::new(Self {
-            fleet: Fleet::new(container.nodes().filter_map(robot), mission.area),
+            fleet,
+            territory,
             channel: plan.network.impairment.channel,
             teams: request.nodes.iter().map(team).collect(),
             mission: mission.clone(),
@@ -143,6 +157,11 @@ impl Briefing {
         self.instance.travel()
     }
 
+    /// Whether they follow the edges of a map.
+    pub fn is_on_map(&self) -> bool {
+        self.travel().map().is_some()
+    }
+
     /// A node as a robot; `None` if it only relays messages.
     pub fn robot(&self, node: ContainerId) -> Option<Robot> {
         self.instance.robot(self.instance.container.host(node))
@@ -156,6 +175,11 @@ impl Briefing {
 
     /// Where a node is at first. One without a place is at the origin.
     pub fn start(&self, node: ContainerId) -> Place {
+        if self.is_on_map()
+            && let Some(robot) = self.robot(node)
+        {
+            return robot.place;
+        }
         Place::of(self.instance.container.attributes_of(node)).unwrap_or(Place::flat(0.0, 0.0))
     }
 

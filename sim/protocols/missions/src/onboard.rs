@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 use crate::percept::{Status, TaskState};
 use crate::{Briefing, Discovery, MissionEvent};
 
-/// The bytes of a task's number in a message, and of its place, its window and its duration.
+/// The bytes of a task's number in a message, and of its places, its window and its duration.
 pub(crate) const ID_BYTES: usize = 4;
 pub(crate) const TASK_BYTES: usize = 48;
 
@@ -163,7 +163,8 @@ impl Onboard {
         self.now
     }
 
-    /// Where it is.
+    /// Where it is. On a map, that can be on an edge, so trips begin where it is
+    /// [when free](Self::when_free).
     pub fn position(&self) -> Place {
         self.status.leg.place(self.now)
     }
@@ -282,19 +283,30 @@ impl Onboard {
         self.briefing.scorers().map_or(built_in, |bidders| {
             let instance = &self.briefing.instance;
             bidders.locate(self.id(), self.position(), &instance.request, &self.route);
+            if let Some(free) = self.when_free() {
+                bidders.move_origin(self.id(), free.place, self.rest_of_edge());
+            }
             bidders.score(instance, self.local().host(), task, built_in)
         })
     }
 
-    /// The task on which it works. It is the first of its route.
+    /// The task on which it works, or whose load it carries. It is the first of its route.
     pub fn working_on(&self) -> Option<RequestId> {
         self.status.work(self.now).map(|work| work.task)
     }
 
-    /// Where and when it can set off anew, with what is left of its range; `None` if it only relays
-    /// messages.
+    /// Where and when it can set off anew, with what is left of its range: after its work, or at the
+    /// end of its edge. `None` if it only relays messages.
     pub fn when_free(&self) -> Option<Robot> {
         Some(self.status.when_free(self.robot?, self.now))
+    }
+
+    /// How long it takes to finish the edge of a map on which it is; 0 if it is at a node, or at work.
+    pub fn rest_of_edge(&self) -> Nanos {
+        match self.working_on() {
+            Some(_) => 0,
+            None => self.status.leg.turning_point(self.now).at - self.now,
+        }
     }
 
     /// Whether it has the capacity for these tasks together, when it is free. The tasks that it has
@@ -346,8 +358,8 @@ impl Onboard {
     }
 
     /// Changes its course. Tasks that it knows not to be open are left out. If the task on which it
-    /// works is not the first, that work is lost. Windows and limits are not checked: the robot
-    /// would come late, or be stranded.
+    /// works is not the first, that work is lost; but one whose load it carries stays the first.
+    /// Windows, limits and ways are not checked: the robot would come late, or be stranded.
     ///
     /// # Errors
     /// Why it cannot set out on the route. It then keeps the old one.
@@ -357,6 +369,9 @@ impl Onboard {
             return Err(RouteError::Unknown(name(task)));
         }
         route.retain(|task| self.is_open(*task));
+        if self.working_on().is_some_and(|task| self.is_open(task)) {
+            self.status.keep_load(&mut route);
+        }
         if route == self.route {
             return Ok(());
         }
@@ -391,6 +406,34 @@ impl Onboard {
             .collect();
         // A partner can only estimate what the robot has used up.
         self.trim_route();
+        if self.briefing.is_on_map() {
+            self.drop_infeasible();
+        }
+    }
+
+    /// Gives up the tasks that no longer fit. A plan that is a moment old can be far off on a map, where
+    /// the robot may have entered a long one-way street since.
+    fn drop_infeasible(&mut self) {
+        let Some(free) = self.when_free() else {
+            return;
+        };
+        let mut last = None;
+        let mut route = std::mem::take(&mut self.route);
+        route.retain(|id| {
+            let Some(task) = self
+                .task(*id)
+                .filter(|it| self.working_on() != Some(it.request))
+            else {
+                return true;
+            };
+            let visit = free.visit(self.travel(), last.as_ref(), task);
+            let fits = !visit.is_late() && free.allows(free.finish(self.travel(), &visit));
+            if fits {
+                last = Some(visit);
+            }
+            fits
+        });
+        self.route = route;
     }
 
     /// Gives up the tasks for which it has no resources left.

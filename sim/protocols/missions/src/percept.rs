@@ -7,7 +7,7 @@ use huddle_model::time::Nanos;
 use huddle_model::{ContainerId, RequestId};
 
 use crate::leg::Leg;
-use crate::log::{Visit, VisitOutcome};
+use crate::log::{Visit, VisitOutcome, Waypoint};
 
 /// All that a robot has perceived since its last step.
 pub struct Percept {
@@ -41,12 +41,30 @@ pub struct Status {
 }
 
 /// A robot is at a task that nobody else has taken, with its whole team if it needs one. It waits
-/// for the window, or works.
+/// for the window, works, or carries the load.
 #[derive(Clone, Copy, Debug)]
 pub struct Stay {
     pub task: RequestId,
     pub starts: Nanos,
-    pub ends: Nanos,
+    /// When the `duration` is over.
+    pub leaves: Nanos,
+    pub delivery: Option<Delivery>,
+}
+
+/// The trip from the place of a task to its destination.
+#[derive(Clone, Copy, Debug)]
+pub struct Delivery {
+    /// The robot at the destination.
+    pub end: Waypoint,
+    /// From then on, the robot cannot turn away.
+    pub has_begun: bool,
+}
+
+impl Stay {
+    /// When the task will be done.
+    pub fn ends(&self) -> Nanos {
+        self.delivery.map_or(self.leaves, |it| it.end.at)
+    }
 }
 
 impl Status {
@@ -66,6 +84,17 @@ impl Status {
         self.stay.filter(|stay| stay.starts <= now)
     }
 
+    /// Puts the task whose load it carries at the front of a route, since a carrier cannot turn away.
+    pub fn keep_load(&self, route: &mut Vec<RequestId>) {
+        if let Some(Stay { task, delivery, .. }) = self.stay
+            && delivery.is_some_and(|it| it.has_begun)
+            && route.first() != Some(&task)
+        {
+            route.retain(|other| *other != task);
+            route.insert(0, task);
+        }
+    }
+
     /// Whether it waits or works at a task.
     pub fn is_at_task(&self) -> bool {
         self.stay.is_some() || !self.company.is_empty()
@@ -78,11 +107,14 @@ impl Status {
         visit.outcome = outcome;
     }
 
-    /// The robot as it can set off anew: at once, or after its work.
+    /// The robot as it can set off anew: at once, at the end of its edge, or after its work.
     pub fn when_free(&self, robot: Robot, now: Nanos) -> Robot {
         let work = self.work(now);
-        let free_at = work.map_or(now, |work| work.ends.max(now));
-        let mut robot = self.leg.robot_at(robot, free_at);
+        let free_at = work.map_or(now, |work| work.ends().max(now));
+        let mut robot = match work.and_then(|work| work.delivery) {
+            Some(delivery) => Leg::resting(delivery.end).robot_at(robot, free_at),
+            None => self.leg.robot_at(robot, free_at),
+        };
         // As on a planned route, a task at its very start sets it off, too.
         robot.has_set_off |= self.has_done_a_task || work.is_some();
         robot

@@ -5,6 +5,8 @@
 //! its course again.
 //!
 //! - `driving`: routes, visits, and what idle robots do.
+//! - `exploring`: the waypoints of idle robots.
+//! - `deliveries`: robots that carry a load.
 //! - `teams`: robots that wait for each other at a task.
 //! - `sensing`: which tasks a robot sees, and which robots it hears.
 //! - `radio`, `medium`, `load`: what robots send, the channel that they may share, and how busy it is.
@@ -14,8 +16,10 @@
 //! - `obstacles`, `shortages`: why tasks are not done, and who is missing for a team.
 //! - `ending`: the log so far, and the outcome.
 
+mod deliveries;
 mod driving;
 mod ending;
+mod exploring;
 mod homecoming;
 mod load;
 mod medium;
@@ -395,6 +399,7 @@ impl World for MissionWorld {
             let body = &self.bodies[node.index()];
             let mut route = route.clone();
             route.retain(|task| !body.seen[task.index()].is_closed());
+            body.status.keep_load(&mut route);
             let host = self.briefing.instance.container.host(node);
             self.briefing.trim(host, &body.status.served, &mut route);
             let duration = self.time_for(node, &route);

@@ -111,12 +111,19 @@ pub fn finish_of(travel: &Travel, robot: &Robot, visits: &[Visit]) -> Finish {
 }
 
 /// A robot must begin a task before this time, to be at its end point when its shift ends.
-pub fn last_start(robot: &Robot, task: &Task) -> Nanos {
+pub fn last_start(travel: &Travel, robot: &Robot, task: &Task) -> Nanos {
     let Some(latest) = robot.latest else {
         return Nanos::MAX;
     };
-    let way_home = robot.end.map_or(0.0, |end| task.place.distance(end));
-    latest.saturating_sub(robot.travel_time(way_home).saturating_add(task.duration))
+    latest
+        .saturating_sub(robot.way_home(travel, task.last_place()).time)
+        .saturating_sub(robot.delivery(travel, task).time)
+        .saturating_sub(task.duration)
+}
+
+/// The time from the start of a visit until its task is done.
+pub fn time_in_work(visit: &Visit) -> Nanos {
+    visit.task.duration.saturating_add(visit.carries)
 }
 
 /// What a robot tells the others of an offer.
@@ -128,6 +135,7 @@ pub struct Bid {
     pub role: usize,
     /// When it could begin.
     pub starts: Nanos,
+    /// With the trip of a delivery.
     pub duration: Nanos,
     /// The work must be over before this time, or its shift is too short, or a later task is missed.
     pub deadline: Nanos,
@@ -138,15 +146,23 @@ pub struct Bid {
 }
 
 impl Bid {
-    pub fn new(id: ContainerId, robot: &Robot, role: usize, offer: &Offer, score: f64) -> Self {
+    pub fn new(
+        travel: &Travel,
+        id: ContainerId,
+        robot: &Robot,
+        role: usize,
+        offer: &Offer,
+        score: f64,
+    ) -> Self {
         let Visit { task, starts, .. } = &offer.visit;
-        let end_of_shift = last_start(robot, task).saturating_add(task.duration);
+        let duration = time_in_work(&offer.visit);
+        let end_of_shift = last_start(travel, robot, task).saturating_add(duration);
         Self {
             task: task.request,
             robot: id,
             role,
             starts: *starts,
-            duration: task.duration,
+            duration,
             deadline: end_of_shift.min(offer.leaves_by.unwrap_or(Nanos::MAX)),
             delays_awards: offer.leaves_by.is_some(),
             score,
@@ -192,7 +208,7 @@ impl Rule {
     ///
     /// Without teams, these are the rules of `ssi` on planned routes.
     #[inline]
-    pub fn score(&self, robot: &Robot, offer: &Offer, size: usize) -> f64 {
+    pub fn score(&self, travel: &Travel, robot: &Robot, offer: &Offer, size: usize) -> f64 {
         let Offer { visit, detour, .. } = offer;
         let since_start = |time: Nanos| seconds(time.saturating_sub(self.start));
         let crossing = seconds(self.scale.crossing);
@@ -217,10 +233,10 @@ impl Rule {
                 (urgency - wait) * robot.speed - detour
             }
             (RouteObjective::Makespan, true) => {
-                let duration = seconds(visit.task.duration);
+                let duration = seconds(time_in_work(visit));
                 let starts = since_start(offer.free_after) - duration;
                 let idle = starts - since_start(offer.free_before);
-                let way_home = robot.end.map_or(0.0, |end| visit.task.place.distance(end));
+                let way_home = robot.way_home(travel, visit.task.last_place()).length;
                 let weight = WAY_HOME * way_home / robot.speed
                     + DURATION * duration
                     + SIZE * crossing * size as f64;

@@ -210,9 +210,9 @@ impl<'a> AwardOrder<'a> {
                 bidder.tasks[task]?,
             )?;
             let role = self.roles[number][task]?;
-            let score = self.rule.score(robot, &offer, size);
+            let score = self.rule.score(travel, robot, &offer, size);
             let fits = bidder.holds(schedule.routes[number].iter().copied().chain([task]));
-            fits.then(|| Bid::new(ContainerId::at(number), robot, role, &offer, score))
+            fits.then(|| Bid::new(travel, ContainerId::at(number), robot, role, &offer, score))
         };
         bids.clear();
         bids.extend(self.bidders.iter().enumerate().filter_map(bid));
@@ -232,9 +232,11 @@ impl<'a> AwardOrder<'a> {
             let delay = formation.starts - own.earliest;
             let worth = own.credits.to_f64() * robot.discount_after(delay);
             schedule.worth += worth / bids.len() as f64;
+            // A delivery has no team, and its trip is no part of its `duration`.
+            let carries = robot.delivery(self.briefing.travel(), &own).time;
             let shared = Task {
                 earliest: formation.starts,
-                duration: formation.duration,
+                duration: formation.duration - carries,
                 ..own
             };
             let visits = &mut schedule.visits[number];

@@ -72,7 +72,7 @@ impl Intent {
             bid: None,
         };
         let work = robot.status.work(robot.now());
-        let mut claims = Vec::from_iter(work.map(|work| claim(work.task, work.ends)));
+        let mut claims = Vec::from_iter(work.map(|work| claim(work.task, work.ends())));
         if let Some(free) = robot.when_free() {
             let route = Route::new(
                 robot.travel(),

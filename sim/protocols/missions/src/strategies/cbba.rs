@@ -226,8 +226,8 @@ impl Cbba {
     fn has_gap(&self, robot: &Onboard, before: &Bundle, kept: &Bundle) -> bool {
         let was_full = self.has_slots || before.picks.len() >= self.max_bundle;
         let is_served = |task: &RequestId| {
-            let place = robot.details(*task).map(|task| task.place);
-            place == Some(robot.position())
+            let place = robot.details(*task).map(|task| task.last_place());
+            place == Some(robot.position()) || robot.working_on() == Some(*task)
         };
         let mut gone = before
             .route
@@ -273,7 +273,7 @@ impl Policy for Cbba {
         let recent = state
             .origin
             .filter(|(since, _)| now - since < self.beacon && !has_advanced);
-        let (since, origin) = recent.unwrap_or((now, free));
+        let (mut since, mut origin) = recent.unwrap_or((now, free));
         let mut bundle = kept.clone();
         if starts_anew {
             bundle = self.extend(Bundle::default(), robot, origin, &winners);
@@ -285,6 +285,11 @@ impl Policy for Cbba {
             bundle = self.extend(kept, robot, origin, &winners);
         } else if has_advanced {
             bundle = kept.or_leftover(robot, &winners);
+        }
+        if robot.briefing.is_on_map() && robot.schedule(&bundle.route).is_err() {
+            // It has entered an edge since its recent bids, and that can be a long detour.
+            (since, origin) = (now, free);
+            bundle = self.extend(Bundle::default(), robot, origin, &winners);
         }
 
         let has_changed = bundle.picks != state.bundle.picks;

@@ -23,6 +23,7 @@
 
 mod absence;
 mod priority;
+mod reckoning;
 mod restraint;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -32,18 +33,18 @@ use fixedbitset::FixedBitSet;
 use huddle_catalogue::Entry;
 use huddle_model::parameter::{self, ParameterKind, ParameterSpec};
 use huddle_model::random::{Purpose, combine, draw, unit};
+use huddle_model::route::RouteObjective;
 use huddle_model::route::planner::Search;
-use huddle_model::route::{Robot, RouteObjective};
 use huddle_model::time::Nanos;
-use huddle_model::{ContainerId, Host, RequestId};
+use huddle_model::{ContainerId, RequestId};
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 
 use self::priority::Scarcity;
+use self::reckoning::reckon;
 use super::board::{Board, Claim, Intent, Outset};
 use super::gossip::{Gossip, Policy, Turn};
 use super::planning::{self, Party, next_visit};
-use crate::leg::Leg;
 use crate::onboard::ID_BYTES;
 use crate::setup::Bandwidth;
 use crate::{MissionSetup, Onboard, Steering};
@@ -384,7 +385,7 @@ impl Exchange {
     ) -> Option<([Party<'a>; 2], [Party<'a>; 2])> {
         let before = [
             Party::of(robot)?,
-            reckon(robot, partner, board.of(partner)?)?,
+            reckon(robot, partner, board.of(partner)?)?.party,
         ];
         let mut after = before.clone();
         self.improve(robot, &mut after, &[]);
@@ -569,7 +570,9 @@ fn errand<'a>(
     if is_urgent {
         let free = robot.when_free()?;
         let earlier = |claim: &Claim| {
-            let way = free.place.distance(robot.details(claim.task)?.place);
+            let way = robot
+                .travel()
+                .distance(free.place, robot.details(claim.task)?.place);
             if free.earliest.saturating_add(free.travel_time(way)) >= claim.ends {
                 // Most tasks are too far, and that is quick to see.
                 return None;
@@ -591,9 +594,11 @@ fn errand<'a>(
 fn end_of_plan(robot: &Onboard, intent: &Intent) -> Option<Nanos> {
     let other = intent.outset.as_ref()?.robot;
     let last = intent.claims.last()?;
-    let place = robot.details(last.task)?.place;
-    let way_home = other.end.map_or(0.0, |end| place.distance(end));
-    Some(last.ends.saturating_add(other.travel_time(way_home)))
+    let place = robot.details(last.task)?.last_place();
+    Some(
+        last.ends
+            .saturating_add(other.way_home(robot.travel(), place).time),
+    )
 }
 
 fn publish(robot: &Onboard, board: &mut Board) {
@@ -612,7 +617,7 @@ fn outset(robot: &Onboard) -> Option<Outset> {
         robot: robot.when_free()?,
         is_working: robot.working_on().is_some(),
         served,
-        leg: robot.status.leg,
+        leg: robot.status.leg.clone(),
         attributes: robot.local().attributes.clone(),
         incoming: robot.local().incoming,
     })
@@ -621,58 +626,4 @@ fn outset(robot: &Onboard) -> Option<Outset> {
 /// The revisions of the robot's own plan and of another one's, if both are known.
 fn revisions(board: &Board, other: ContainerId) -> Option<[u64; 2]> {
     Some([board.own()?.revision, board.of(other)?.revision])
-}
-
-/// Another robot as it must be by now, if it has followed its plan (dead reckoning).
-fn reckon<'a>(robot: &Onboard, other: ContainerId, intent: &'a Intent) -> Option<Party<'a>> {
-    let outset = intent.outset.as_ref()?;
-    let now = robot.now();
-    let ahead = intent.tasks().skip(outset.is_working.into());
-    let mut ahead = ahead.filter_map(|task| robot.details(task)).peekable();
-    let mut state = outset.robot;
-    let mut served = outset.served.clone();
-    let mut leg = Leg::standing(state.place);
-    if intent.claims.is_empty() {
-        let before = outset.leg.stopped(state.earliest).driven;
-        leg = Leg {
-            driven: outset.leg.driven - before,
-            ..outset.leg
-        };
-    }
-    while let Some(task) = ahead.peek() {
-        let visit = state.visit(robot.travel(), None, *task);
-        leg = Leg {
-            from: state.place,
-            to: task.place,
-            departs: state.earliest,
-            arrives: visit.arrives,
-            driven: 0.0,
-        };
-        // A robot that is seen to wait for a window stays there.
-        let is_waiting = visit.arrives <= now && robot.taken.contains_key(&task.request);
-        if visit.starts > now && !is_waiting {
-            break;
-        }
-        state = Robot {
-            earliest: visit.ends(),
-            has_set_off: true,
-            ..leg.robot_at(state, visit.arrives)
-        };
-        leg = Leg::standing(state.place);
-        served.push(visit.task.request);
-        ahead.next();
-    }
-    Some(Party {
-        host: Host {
-            id: other,
-            attributes: outset.attributes.as_ref(),
-            incoming: outset.incoming,
-        },
-        robot: leg.robot_at(state, now),
-        served,
-        route: ahead
-            .map(|task| task.request)
-            .filter(|task| robot.is_open(*task) && robot.working_on() != Some(*task))
-            .collect(),
-    })
 }

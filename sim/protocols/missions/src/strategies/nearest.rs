@@ -8,6 +8,7 @@
 use fixedbitset::FixedBitSet;
 use huddle_catalogue::Entry;
 use huddle_model::parameter::{self, ParameterKind, ParameterSpec};
+use huddle_model::route::Visit;
 use huddle_model::time::{Nanos, SECOND};
 use huddle_model::{ContainerId, RequestId};
 use itertools::Itertools;
@@ -58,13 +59,13 @@ impl Nearest {
         let range = briefing.mission.range.unwrap_or(0.0);
         let place = briefing.tasks[claim.task.index()].place;
         let margin = range - place.distance(robot.position());
-        if robot.status.leg.arrives <= robot.now() {
+        if robot.status.leg.arrives <= robot.now() && briefing.travel().is_euclidean() {
             // A straight line between two places within range lies within range.
             return margin > 0.0;
         }
         let seconds_left = claim.ends.saturating_sub(robot.now()) as f64 / SECOND as f64;
         let other = briefing.robot(claim.robot);
-        other.is_some_and(|other| other.speed * seconds_left < margin)
+        other.is_some_and(|other| briefing.fleet.displacement(other.speed * seconds_left) < margin)
     }
 }
 
@@ -101,7 +102,8 @@ impl Policy for Nearest {
                 .filter(|task| !robot.briefing.needs_team(*task))
                 .filter(|task| wanted.iter().all(|it| it.task != *task));
             let visits = free.filter_map(|task| next_visit(robot, task));
-            let tasks = visits.map(|visit| (visit.task.request, visit.travelled));
+            let way = |visit: &Visit| visit.travelled - robot.travel().carried(&visit.task);
+            let tasks = visits.map(|visit| (visit.task.request, way(&visit)));
             let scored = tasks.map(|(task, way)| (task, robot.score(task, -way)));
             let nearest = scored.min_by(|(_, one), (_, other)| other.total_cmp(one));
             robot.set_ahead(nearest.map(|(task, _)| task).as_slice());

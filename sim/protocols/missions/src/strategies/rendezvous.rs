@@ -62,7 +62,8 @@ impl Slot {
         let meeting = |task: RequestId| {
             let visit = next_visit(robot, task)?;
             // Any robot may join, so the work may take as long as for the slowest.
-            let until = last_start(&free, &robot.briefing.tasks[task.index()]).min(self.ends);
+            let until = last_start(robot.travel(), &free, &robot.briefing.tasks[task.index()]);
+            let until = until.min(self.ends);
             let is_in_time = visit.task.earliest < until && robot.now() < until;
             let is_on_duty = visit.starts < until || until == self.ends;
             (is_in_time && is_on_duty).then_some((self.rank(&visit.task), Meeting { task, until }))

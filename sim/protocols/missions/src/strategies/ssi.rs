@@ -40,7 +40,7 @@ use self::failures::Failures;
 pub use self::sheet::Sheet;
 use self::sheet::{Award, Member};
 use self::watch::Watch;
-use super::auction::{Bid, Offer, Rule};
+use super::auction::{Bid, Offer, Rule, time_in_work};
 use super::board::Board;
 use super::gossip::{Gossip, Policy, Turn};
 use super::rendezvous::Slot;
@@ -115,7 +115,7 @@ impl Ssi {
             let round = match (round, view.takeover) {
                 // Nothing is left to be awarded.
                 (Round::WaitsFor(others), Some(Offer { visit, .. })) if others.is_empty() => {
-                    let (task, duration) = (visit.task.request, visit.task.duration);
+                    let (task, duration) = (visit.task.request, time_in_work(&visit));
                     Round::Won(Award::alone(robot.id(), task, visit.starts, duration))
                 }
                 (round, _) => round,
@@ -212,13 +212,24 @@ impl Ssi {
         };
         // It may have done tasks of which this robot has not heard.
         let due = awards.iter().filter(|it| it.ends() <= robot.now()).count();
-        let places = awards
-            .iter()
-            .map(|it| briefing.tasks[it.task.index()].place);
-        let corners = std::iter::once(sheet.place).chain(places);
-        let mut way = corners.take(due.max(next) + 2).skip(next);
+        let task = |award: &Award| &briefing.tasks[award.task.index()];
+        let last = awards[..next].last();
+        let from = last.map_or(sheet.place, |award| task(award).last_place());
+        let ahead = awards.iter().take(due.max(next) + 1).skip(next);
+        let stops = std::iter::once(from).chain(ahead.flat_map(|award| task(award).places()));
+        let travel = briefing.travel();
+        let trips = stops.tuple_windows();
+        let mut way = trips
+            .flat_map(|(from, to)| travel.polyline(from, to))
+            .collect_vec();
+        if let (Some(map), Some(node), None) = (travel.map(), from.node, last) {
+            // It may still be on any edge to that node.
+            let edges = map.edges_into(node);
+            way.extend(edges.flat_map(|edge| map.polyline(&[edge.from, node])));
+        }
         let range = briefing.mission.range.unwrap_or(0.0);
-        way.all(|place| place.distance(robot.position()) < range)
+        way.iter()
+            .all(|place| place.distance(robot.position()) < range)
     }
 }
 

@@ -2,21 +2,16 @@
 
 use std::sync::Arc;
 
-use huddle_model::random::{Purpose, draw, unit};
 use huddle_model::route::{Place, Robot};
-use huddle_model::time::{Nanos, SECOND};
+use huddle_model::time::Nanos;
 use huddle_model::{ContainerId, RequestId};
 
 use super::homecoming::Phase;
 use super::{Change, MissionWorld};
 use crate::Idle;
 use crate::leg::Leg;
-use crate::log::{GivenUp, MAX_WAYPOINTS, RouteChange, Visit, VisitOutcome, Waypoint};
+use crate::log::{RouteChange, Visit, VisitOutcome};
 use crate::percept::{Stay, TaskState};
-
-/// A journey may exceed what a robot has left by this share of its whole range, which comes from
-/// rounding.
-const ROUNDING: f64 = 1e-11;
 
 /// What a robot is after.
 #[derive(Clone, Copy, PartialEq)]
@@ -24,6 +19,8 @@ pub enum Goal {
     Task(RequestId),
     Waypoint(Place),
     Home(Place),
+    /// A node of the map at which it stays, such as the end of its edge.
+    Stop(Place),
     /// The beginning of its shift.
     Shift,
 }
@@ -60,11 +57,11 @@ impl MissionWorld {
         self.body(node).goal = goal;
         match goal {
             Some(Goal::Task(task)) => {
-                self.drive(node, robot, self.briefing.tasks[task.index()].place);
+                self.drive(node, self.briefing.tasks[task.index()].place);
             }
-            Some(Goal::Waypoint(place)) => self.drive(node, robot, place),
+            Some(Goal::Waypoint(place) | Goal::Stop(place)) => self.drive(node, place),
             Some(Goal::Home(place)) => {
-                self.drive(node, robot, place);
+                self.drive(node, place);
                 self.body(node).is_homeward = robot.end.is_some();
             }
             Some(Goal::Shift) => {
@@ -92,58 +89,34 @@ impl MissionWorld {
         if let Some(task) = body.route.first() {
             return Some(Goal::Task(*task));
         }
-        let mission = &self.briefing.mission;
-        let rest = body.status.leg.robot_at(robot, self.now);
+        self.goal_when_idle(node, robot).or_else(|| {
+            let leg = &body.status.leg;
+            let is_on_edge = self.briefing.is_on_map() && leg.place(self.now).node.is_none();
+            is_on_edge.then(|| Goal::Stop(leg.turning_point(self.now).place))
+        })
+    }
+
+    fn goal_when_idle(&self, node: ContainerId, robot: Robot) -> Option<Goal> {
         let way_home = self.way_home(node).map(Goal::Home);
         if self.phase == Phase::Recalled {
             return way_home;
         }
-        if let (Idle::Explore, Some(area)) = (mission.idle, mission.area) {
-            let share = |axis| {
-                unit(draw(
-                    self.seed,
-                    Purpose::Waypoints,
-                    node.0.into(),
-                    2 * body.waypoints + axis,
-                ))
-            };
-            let waypoint = area.point([share(0), share(1)], robot.place.z);
-            // A robot with an end point must still get there.
-            if robot.end.is_none() || can_pass(rest, waypoint) {
-                return Some(Goal::Waypoint(waypoint));
-            }
-        }
-        if mission.idle == Idle::Return && robot.end.is_none() {
+        if self.briefing.mission.idle == Idle::Return && robot.end.is_none() {
             return Some(Goal::Home(robot.place));
         }
-        way_home
+        self.next_waypoint(node, robot).or(way_home)
     }
 
     /// Sets off for a place, and gets as far as the robot's range and shift allow.
-    fn drive(&mut self, node: ContainerId, robot: Robot, target: Place) {
-        let mut leg = self.bodies[node.index()].status.leg.stopped(self.now);
-        let distance = leg.from.distance(target);
-        let mut length = distance;
-        if let Some(max) = robot.max_length
-            && leg.driven + distance > max * (1.0 + ROUNDING)
-        {
-            length = (max - leg.driven).max(0.0);
-        }
-        leg.arrives = self.now.saturating_add(robot.travel_time(length));
-        if let Some(latest) = robot.latest
-            && leg.arrives > latest
-        {
-            leg.arrives = latest;
-            length = robot.speed * (latest - self.now) as f64 / SECOND as f64;
-        }
-        leg.to = if length < distance {
-            leg.from.towards(target, length / distance)
-        } else {
-            target
-        };
+    pub(super) fn drive(&mut self, node: ContainerId, target: Place) {
+        let body = &self.bodies[node.index()];
+        let robot = body.robot.as_ref().expect("only robots have goals");
+        let travel = self.briefing.travel();
+        let leg = body.status.leg.turned(travel, robot, target, self.now);
+        let arrives = leg.arrives;
         let course = self.set_leg(node, leg);
         self.schedule(
-            leg.arrives,
+            arrives,
             Change::Due {
                 robot: node,
                 course,
@@ -175,19 +148,11 @@ impl MissionWorld {
 
     pub(super) fn add_waypoint(&mut self, node: ContainerId) {
         let body = &self.bodies[node.index()];
-        let place = body.status.leg.place(self.now);
-        if body.is_homeward && place != body.status.leg.from {
+        let leg = &body.status.leg;
+        if body.is_homeward && leg.has_moved(self.now) {
             self.homeward_until = self.now;
         }
-        let trajectory = &mut self.log.trajectories[node.index()];
-        // A leg of less than a nanosecond still counts towards the distance.
-        let is_new = |last: &Waypoint| last.at < self.now || last.place != place;
-        if trajectory.last().is_none_or(is_new) {
-            trajectory.push(Waypoint {
-                at: self.now,
-                place,
-            });
-        }
+        leg.trace(self.now, &mut self.log.trajectories[node.index()]);
     }
 
     /// The leg, the stay or the wait of a robot is over.
@@ -211,17 +176,9 @@ impl MissionWorld {
             Some(Goal::Task(task)) if self.briefing.tasks[task.index()].place == place => {
                 self.arrive(node, task);
             }
-            Some(Goal::Waypoint(waypoint)) if waypoint == place => {
-                self.body(node).waypoints += 1;
-                if self.body(node).waypoints == MAX_WAYPOINTS {
-                    self.log.given_up = Some(GivenUp::Explored(node));
-                    self.ended_at = Some(self.now);
-                    return;
-                }
-                self.steer(node);
-            }
+            Some(Goal::Waypoint(waypoint)) if waypoint == place => self.reach_waypoint(node),
             Some(Goal::Shift) => self.steer(node),
-            // It is at home, or stranded.
+            // It is at home, stranded, or has no way.
             _ => {}
         }
     }
@@ -253,6 +210,7 @@ impl MissionWorld {
             robot: node,
             arrived: self.now,
             started: None,
+            left: None,
             ended: self.now,
             outcome: match state {
                 TaskState::Expired => VisitOutcome::Late,
@@ -266,14 +224,22 @@ impl MissionWorld {
         let container = &self.briefing.instance.container;
         let duration = |node: &ContainerId| self.briefing.duration(container.host(*node), task);
         let longest = members.iter().filter_map(duration).max().unwrap_or(0);
-        let starts = self.now.max(self.briefing.tasks[task.index()].earliest);
-        let ends = starts.saturating_add(longest);
-        self.patience.note_progress(ends);
+        let details = &self.briefing.tasks[task.index()];
+        let starts = self.now.max(details.earliest);
+        let leaves = starts.saturating_add(longest);
+        let stay = Stay {
+            task,
+            starts,
+            leaves,
+            // A delivery has no team.
+            delivery: self.delivery(members[0], details, leaves),
+        };
+        self.patience.note_progress(stay.ends());
         for node in members {
-            self.body(*node).status.stay = Some(Stay { task, starts, ends });
-            self.stay_until(*node, Some(ends));
+            self.body(*node).status.stay = Some(stay);
+            self.stay_until(*node, Some(leaves));
         }
-        self.set_state(task, TaskState::InWork(ends));
+        self.set_state(task, TaskState::InWork(stay.ends()));
     }
 
     /// Ends the stay of a robot at some time or never, but with its shift at the latest.
@@ -293,11 +259,19 @@ impl MissionWorld {
     }
 
     fn end_stay(&mut self, node: ContainerId, stay: Stay) {
-        if self.now < stay.ends {
+        if self.now < stay.leaves {
             // Its shift is over.
             return self.interrupt(node);
         }
-        let mut members = std::mem::take(&mut self.gathered[stay.task.index()]);
+        match stay.delivery {
+            Some(delivery) => self.go_on_with_load(node, stay, delivery),
+            None => self.complete(node, stay.task),
+        }
+    }
+
+    /// A robot has done a task, with its team if that needs one.
+    pub(super) fn complete(&mut self, node: ContainerId, task: RequestId) {
+        let mut members = std::mem::take(&mut self.gathered[task.index()]);
         if members.is_empty() {
             members.push(node);
         }
@@ -306,10 +280,14 @@ impl MissionWorld {
             let status = &mut self.bodies[member.index()].status;
             status.has_done_a_task = true;
             if !self.briefing.instance.resources.is_empty() {
-                status.served = status.served.iter().copied().chain([stay.task]).collect();
+                status.served = status.served.iter().copied().chain([task]).collect();
             }
         }
-        self.set_state(stay.task, TaskState::Done);
+        self.set_state(task, TaskState::Done);
+        if self.body(node).seen[task.index()] != TaskState::Done {
+            // A carrier need not see the place of its task any more.
+            self.show(node, task, TaskState::Done);
+        }
         for member in members {
             self.pass(member);
         }
@@ -352,11 +330,4 @@ impl MissionWorld {
         body.status.company = Arc::default();
         Some(visit.task)
     }
-}
-
-/// Whether a robot can go to a place, and from there to its end point.
-fn can_pass(robot: Robot, place: Place) -> bool {
-    let length = robot.place.distance(place) + robot.end.map_or(0.0, |end| place.distance(end));
-    robot.reaches(length)
-        && !robot.is_off_duty(robot.earliest.saturating_add(robot.travel_time(length)))
 }

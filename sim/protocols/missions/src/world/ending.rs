@@ -11,7 +11,7 @@ use huddle_runtime::ending::{Ended, Ending};
 
 use super::MissionWorld;
 use crate::log::{
-    GivenUp, MAX_WAYPOINTS, MissionLog, RadioLog, Standstill, VisitOutcome, Waypoint,
+    GivenUp, MAX_CORNERS, MAX_WAYPOINTS, MissionLog, RadioLog, Standstill, VisitOutcome,
 };
 use crate::percept::TaskState;
 
@@ -66,6 +66,7 @@ impl MissionWorld {
         let mut log = MissionLog {
             ended_at: at,
             trajectories: self.log.trajectories.clone(),
+            is_on_map: self.log.is_on_map,
             visits: self.log.visits.clone(),
             under_way: self.visits_under_way(),
             routes: self.log.routes.clone(),
@@ -74,8 +75,7 @@ impl MissionWorld {
         };
         for (body, trajectory) in self.bodies.iter().zip(&mut log.trajectories) {
             if trajectory.last().is_some_and(|last| last.at < at) {
-                let place = body.status.leg.place(at);
-                trajectory.push(Waypoint { at, place });
+                body.status.leg.trace(at, trajectory);
             }
             if body.status.is_at_task() {
                 let visit = &mut log.visits[body.visit];
@@ -111,6 +111,8 @@ impl MissionWorld {
         for node in self.briefing.instance.container.nodes() {
             self.leave(node, VisitOutcome::Interrupted);
             self.add_waypoint(node);
+            let next = self.bodies[node.index()].status.leg.turning_point(self.now);
+            self.log.turning_points.push(next);
         }
         self.log.ended_at = self.now;
         std::mem::take(&mut self.log)
@@ -172,6 +174,12 @@ fn warning(cause: GivenUp, plan: &Plan) -> String {
              which is the limit. Its `speed` and `mission.area` are in units of `x` and `y`.",
             quoted(plan.instance.container.name(robot)),
             count(MAX_WAYPOINTS)
+        ),
+        GivenUp::Roamed(robot) => format!(
+            "The mission was given up, since the robot {} had passed {} nodes and bends of the \
+             map, which is the limit for one that explores.",
+            quoted(plan.instance.container.name(robot)),
+            count(MAX_CORNERS as u64)
         ),
     }
 }

@@ -1,13 +1,13 @@
 //! Why tasks are not done.
 
-use huddle_model::route::{Place, Task};
+use huddle_model::route::Task;
 use huddle_model::{ContainerId, RequestId};
 
 use super::MissionWorld;
+use crate::Discovery;
 use crate::log::Obstacle;
 use crate::percept::TaskState;
 use crate::strategies::planning::{alone, is_worthwhile};
-use crate::{Discovery, Idle};
 
 impl MissionWorld {
     /// The tasks that are not done by now, each with its obstacle.
@@ -70,7 +70,7 @@ impl MissionWorld {
             // On its way into the area, a robot may see what lies outside.
             let is_hidden = self.obstacle_to_discovery(node, task) == Some(Obstacle::OutsideArea)
                 && self.tasks[task.index()] == TaskState::Open
-                && self.is_in_area(node, body.status.leg.place(self.now));
+                && self.is_in_area(node, body.status.leg.turning_point(self.now).place);
             !is_hidden
                 && matches!(
                     self.present_obstacle(node, task),
@@ -78,12 +78,6 @@ impl MissionWorld {
                 )
         });
         self.suffice(task, able)
-    }
-
-    /// Whether a robot can pass a place while it explores.
-    pub(super) fn is_in_area(&self, node: ContainerId, place: Place) -> bool {
-        let area = self.briefing.mission.area;
-        area.is_some_and(|area| area.distance(self.briefing.start(node).z, place) == 0.0)
     }
 
     fn obstacle(&self, node: ContainerId, task: RequestId) -> Obstacle {
@@ -118,12 +112,8 @@ impl MissionWorld {
         if is_known || self.discovered.contains(task.index()) {
             return None;
         }
-        let height = self.briefing.start(node).z;
-        let place = self.briefing.tasks[task.index()].place;
-        match (mission.idle, mission.area) {
-            (Idle::Explore, Some(area)) if area.distance(height, place) >= mission.sensing => {
-                Some(Obstacle::OutsideArea)
-            }
+        match self.would_find(node, task) {
+            Some(false) => Some(Obstacle::OutsideArea),
             _ => Some(Obstacle::Undiscovered),
         }
     }
@@ -150,6 +140,13 @@ impl MissionWorld {
             return Some(Obstacle::UsedUp);
         }
         let robot = body.status.when_free(body.robot?, self.now);
+        if instance
+            .travel()
+            .distance(robot.place, task.place)
+            .is_infinite()
+        {
+            return Some(Obstacle::NoWayLeft);
+        }
         let visit = alone(instance.route_objective(), instance.travel(), robot, task);
         visit.is_none().then_some(Obstacle::NoLongerInReach)
     }

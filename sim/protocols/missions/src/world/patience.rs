@@ -4,7 +4,7 @@
 //! good reasons to do no task for long: they wait for a window, for a slow answer or for the claim
 //! of a crashed robot to lapse, or they search a wide area.
 
-use huddle_model::route::{Place, Route};
+use huddle_model::route::{Place, Route, Task};
 use huddle_model::time::{Nanos, SECOND};
 use huddle_model::{ContainerId, RequestId};
 use huddle_problem::run::Run;
@@ -86,7 +86,13 @@ impl MissionWorld {
             body.status.leg.robot_at(robot, self.now),
             tasks,
         );
-        route.finish().ends.saturating_sub(self.now)
+        let finish = route.finish();
+        if finish.length.is_finite() {
+            return finish.ends.saturating_sub(self.now);
+        }
+        // It will stop where the map has no way.
+        let reached = route.visits.iter().rfind(|it| it.travelled.is_finite());
+        reached.map_or(0, |last| last.ends().saturating_sub(self.now))
     }
 
     /// Prolongs the patience if tasks whose teams can no longer form may have kept robots from others.
@@ -104,17 +110,15 @@ impl MissionWorld {
 
     /// Whether a robot explores that will sooner or later come across a task that it can do.
     pub(super) fn is_search_promising(&self) -> bool {
-        let mission = &self.briefing.mission;
         let container = &self.briefing.instance.container;
         for (node, body) in container.nodes().zip(&self.bodies) {
-            let (Some(area), Some(Goal::Waypoint(waypoint))) = (mission.area, body.goal) else {
+            if !matches!(body.goal, Some(Goal::Waypoint(_))) {
                 continue;
-            };
+            }
             let can_find = |task: RequestId| {
-                let place = self.briefing.tasks[task.index()].place;
                 self.tasks[task.index()] == TaskState::Open
                     && body.seen[task.index()] == TaskState::Hidden
-                    && area.distance(waypoint.z, place) < mission.sensing
+                    && self.would_find(node, task) == Some(true)
                     && self.can_do(node, task)
             };
             if body.status.leg.is_moving() && self.briefing.instance.request.ids().any(can_find) {
@@ -132,13 +136,19 @@ fn period(run: &Run, briefing: &Briefing) -> Nanos {
     }
     let nodes = briefing.instance.container.nodes();
     let robots = nodes.filter_map(|node| briefing.robot(node)).collect_vec();
-    let diagonal = Place::diagonal(chain!(
-        robots.iter().map(|robot| robot.place),
-        briefing.tasks.iter().map(|task| task.place),
-        mission.area.iter().flat_map(|area| area.corners())
-    ));
+    let span = if briefing.is_on_map() {
+        briefing
+            .fleet
+            .span(briefing, briefing.instance.request.ids())
+    } else {
+        Place::diagonal(chain!(
+            robots.iter().map(|robot| robot.place),
+            briefing.tasks.iter().flat_map(Task::places),
+            mission.area.iter().flat_map(|area| area.corners())
+        ))
+    };
     let speeds = robots.iter().map(|robot| robot.speed);
-    let crossing = diagonal / speeds.fold(f64::INFINITY, f64::min) * SECOND as f64;
+    let crossing = span / speeds.fold(f64::INFINITY, f64::min) * SECOND as f64;
     let exchange = mission
         .beacon
         .max(long_round_trip(&run.plan))

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use huddle_model::time::SECOND;
 use huddle_model::{ContainerId, RequestId};
 use huddle_problem::model::LinkId;
 
@@ -67,13 +68,19 @@ impl MissionWorld {
 
     /// Brings a link up to date, and schedules its next change.
     pub(super) fn watch_link(&mut self, link: LinkId) {
-        let Some(range) = self.briefing.mission.range else {
+        let Some(mut range) = self.briefing.mission.range else {
             return;
         };
         if self.fixed.contains(link as usize) {
             return;
         }
         let [one, other] = self.ends(link);
+        if self.log.is_on_map {
+            // The time at each node is rounded, and robots that follow each other at exactly this
+            // distance must not lose their link by that.
+            let robots = [one, other].map(|node| self.bodies[node.index()].robot);
+            range += robots.iter().flatten().map(|it| it.speed).sum::<f64>() / SECOND as f64;
+        }
         let leg = |node: ContainerId| &self.bodies[node.index()].status.leg;
         let proximity = leg(one).proximity(leg(other), range, self.now);
         if let Some(at) = proximity.changes_at {

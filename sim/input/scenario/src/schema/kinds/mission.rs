@@ -82,14 +82,6 @@ impl Reading for Mission {
                 "ssi".clone_into(&mut plan.bidding.strategy);
             }
             let mut tasks = plan.instance.request.nodes.iter();
-            if let Some(routes) = at.get("routes")
-                && (routes.has("map") || tasks.clone().any(|it| it.attribute("to_x").is_some()))
-            {
-                routes.on_key().refuse(
-                    "a mission cannot have a map or deliveries",
-                    "remove `mission` to plan the routes beforehand",
-                );
-            }
             if let Some(task) = tasks.find(|task| task.reserve().is_some()) {
                 let name = quoted(&task.name);
                 let message = format!("{name} has a `reserve`, but a mission has no payments");

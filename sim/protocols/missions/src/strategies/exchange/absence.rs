@@ -35,8 +35,13 @@ pub fn revoke_broken_plans(
         }
         let in_sight = standing.find(|claim| robot.sees(claim.task));
         let overdue_at = in_sight.map(|claim| {
-            let duration = robot.briefing.tasks[claim.task.index()].duration;
-            let starts = claim.ends.saturating_sub(duration);
+            let task = &robot.briefing.tasks[claim.task.index()];
+            let carrier = plan.outset.as_ref().map(|outset| &outset.robot);
+            let carries = carrier.map_or(0, |it| it.delivery(robot.travel(), task).time);
+            let starts = claim
+                .ends
+                .saturating_sub(carries)
+                .saturating_sub(task.duration);
             starts.saturating_add(board.grace())
         });
         if overdue_at.is_some_and(|at| at <= robot.now())
@@ -66,6 +71,6 @@ fn should_be_heard(
     let Some(range) = robot.briefing.mission.range.filter(|_| is_under_way) else {
         return false;
     };
-    reckon(robot, other, plan)
-        .is_some_and(|it| it.robot.place.distance(robot.position()) < CERTAIN_RANGE * range)
+    let position = reckon(robot, other, plan).and_then(|it| it.position);
+    position.is_some_and(|it| it.distance(robot.position()) < CERTAIN_RANGE * range)
 }

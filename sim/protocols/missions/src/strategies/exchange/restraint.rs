@@ -56,24 +56,37 @@ fn nearby(robot: &Onboard, board: &Board, mut tasks: Vec<RequestId>) -> Vec<Requ
     if unheard == 0 {
         return tasks;
     }
-    let place = |task: &RequestId| briefing.tasks[task.index()].place;
-    let all = robot.open_tasks().map(|task| place(&task));
-    let diagonal = Place::diagonal(all.chain([robot.position()]));
+    let Some(free) = robot.when_free() else {
+        return tasks;
+    };
+    let travel = robot.travel();
+    let details = |task: &RequestId| &briefing.tasks[task.index()];
+    let diagonal = if travel.is_euclidean() {
+        let all = robot.open_tasks().map(|task| details(&task).place);
+        Place::diagonal(all.chain([free.place]))
+    } else {
+        briefing.fleet.span(briefing, robot.open_tasks())
+    };
     let way = SPACING * diagonal / (unheard as f64).sqrt();
     let range = briefing.mission.range.unwrap_or(f64::INFINITY);
     if range < way {
         // It would hardly hear what the others have done, and must then fetch the rest piecemeal.
         return tasks;
     }
-    // A task within half of the range is nearer to it than to any robot out of range.
-    let step = way.max(range / 2.0);
+    let mut step = way;
+    if travel.is_euclidean() {
+        // A task within half of the range is nearer to it than to any robot out of range.
+        step = way.max(range / 2.0);
+    }
 
-    let mut frontier = robot.route().iter().map(place).collect_vec();
-    frontier.push(robot.position());
+    let last_place = |task: &RequestId| details(task).last_place();
+    let mut frontier = robot.route().iter().map(last_place).collect_vec();
+    frontier.push(free.place);
     let mut reached = Vec::new();
     while let Some(from) = frontier.pop() {
-        for task in tasks.extract_if(.., |task| place(task).distance(from) <= step) {
-            frontier.push(place(&task));
+        let is_near = |task: &mut RequestId| travel.distance(from, details(task).place) <= step;
+        for task in tasks.extract_if(.., is_near) {
+            frontier.push(last_place(&task));
             reached.push(task);
         }
     }
@@ -91,7 +104,7 @@ fn not_better_elsewhere(
     };
     let absent = robot.out_of_range();
     let others = absent.filter_map(|other| reckon(robot, other, board.of(other)?));
-    let others = others.map(|party| costs(robot, party)).collect_vec();
+    let others = others.map(|it| costs(robot, it.party)).collect_vec();
     let own = costs(robot, own);
     tasks.retain(|task| {
         let mut rivals = others.iter().filter_map(|cost| cost(*task));

@@ -53,7 +53,8 @@ impl Agenda {
                     ..task
                 };
                 visit = free.visit(robot.travel(), visits.last(), fixed);
-                until = last_start(&free, &fixed).min(award.starts.saturating_add(slack));
+                until = last_start(robot.travel(), &free, &fixed)
+                    .min(award.starts.saturating_add(slack));
             } else {
                 award.starts = visit.starts;
             }
@@ -138,11 +139,12 @@ impl Agenda {
                 &visits[..position],
                 task,
             )?;
-            let way = task.place.distance(next.task.place);
+            let way = robot.travel().distance(task.last_place(), next.task.place);
             let latest = leeway.latest_start(next.task.request);
             let leaves_by = latest.saturating_sub(free.travel_time(way));
             offer.leaves_by = Some(leaves_by);
-            offer.detour = offer.visit.travelled + way - next.travelled;
+            let before = next.travelled - robot.travel().carried(&next.task);
+            offer.detour = offer.visit.travelled + way - before;
             let length = self.route.finish().length + offer.detour;
             (offer.visit.ends() < leaves_by && free.reaches(length)).then_some(offer)
         };

@@ -70,7 +70,7 @@ impl Decision<'_> {
         }
         if let Some(work) = robot.status.work(robot.now()) {
             // Nothing takes a robot off its work, and the others should know of it.
-            let own = Award::alone(id, work.task, work.starts, work.ends - work.starts);
+            let own = Award::alone(id, work.task, work.starts, work.ends() - work.starts);
             awards.retain(|it| it.task != work.task || it.is_shared());
             awards.push(own);
         }
@@ -182,7 +182,8 @@ impl Decision<'_> {
     /// The score of an offer, unless a bidder replaces it.
     pub fn built_in_score(&self, offer: &Offer) -> f64 {
         let team = &self.robot.briefing.teams[offer.visit.task.request.index()];
-        self.rule.score(&self.free, offer, team.size())
+        self.rule
+            .score(self.robot.travel(), &self.free, offer, team.size())
     }
 
     /// The score that a bidder gives to a task in an agenda, if it is not the built-in one.
@@ -245,7 +246,14 @@ impl Decision<'_> {
             let offer = agenda.offer(robot, *task, &leeway)?;
             let role = robot.briefing.role(robot.id(), *task)?;
             let score = Ssi::score(self, &offer);
-            Some(Bid::new(robot.id(), &self.free, role, &offer, score))
+            Some(Bid::new(
+                robot.travel(),
+                robot.id(),
+                &self.free,
+                role,
+                &offer,
+                score,
+            ))
         };
         let all = view.unawarded.iter().filter_map(bid);
         let (mut bids, mut singles): (Vec<_>, Vec<_>) =
@@ -259,7 +267,7 @@ impl Decision<'_> {
             considered: view.unawarded.iter().map(|task| task.index()).collect(),
             bids,
             is_abridged: singles.len() > SINGLE_BIDS,
-            place: robot.position(),
+            place: robot.status.leg.turning_point(robot.now()).place,
             free_at: agenda.free_at(),
         };
         let stamp = board.next_stamp(robot);

@@ -46,13 +46,19 @@ impl Leeway {
             let Some(member) = briefing.robot(node) else {
                 continue;
             };
+            // The award has the trip of a delivery in its duration.
+            let task = briefing.tasks[award.task.index()];
             let task = Task {
+                place: task.last_place(),
+                destination: None,
                 duration: award.duration,
-                ..briefing.tasks[award.task.index()]
+                ..task
             };
-            let mut latest = last_start(&member, &task).min(task.latest.unwrap_or(Nanos::MAX));
+            let travel = briefing.travel();
+            let mut latest =
+                last_start(travel, &member, &task).min(task.latest.unwrap_or(Nanos::MAX));
             if let Some(next) = next {
-                let way = task.place.distance(briefing.tasks[next.index()].place);
+                let way = travel.distance(task.place, briefing.tasks[next.index()].place);
                 let takes = member.travel_time(way).saturating_add(task.duration);
                 latest = latest.min(starts[next.index()].saturating_sub(takes));
             }

@@ -23,7 +23,7 @@ pub struct Sheet {
     pub bids: Vec<Bid>,
     /// Whether it has left out its lower bids on tasks for one robot.
     pub is_abridged: bool,
-    /// Where it was.
+    /// Where it was; on a map, the node that it was at or came to next.
     pub place: Place,
     /// When it is done with its awards, or else when it wrote this. After that, its bids grow stale.
     pub free_at: Nanos,
@@ -49,6 +49,7 @@ impl Sheet {
 pub struct Award {
     pub task: RequestId,
     pub starts: Nanos,
+    /// With the trip of a delivery.
     pub duration: Nanos,
     pub members: Vec<Member>,
     /// For a task for one robot, the score of its holder if that is not the built-in one.

@@ -3,7 +3,7 @@
 //! It needs nobody's consent, since of two awards of a task the one that is done sooner stands. Each
 //! takeover brings a task forward, so robots cannot take it from each other in turns.
 
-use huddle_model::route::{Place, Robot, RouteObjective};
+use huddle_model::route::{Robot, RouteObjective};
 use huddle_model::{ContainerId, RequestId};
 
 use super::Ssi;
@@ -60,9 +60,8 @@ impl<'a> Holder<'a> {
     fn is_worse(&self, robot: &Onboard, award: &Award, offer: &Offer) -> Option<bool> {
         match robot.objective() {
             RouteObjective::Makespan => {
-                let last = place(robot, self.sheet.awards.last()?.task)?;
-                let way_home = self.robot.end.map_or(0.0, |end| last.distance(end));
-                let way_home = self.robot.travel_time(way_home);
+                let last = robot.details(self.sheet.awards.last()?.task)?;
+                let way_home = self.robot.way_home(robot.travel(), last.last_place()).time;
                 Some(offer.ends < self.sheet.free_at.saturating_add(way_home))
             }
             RouteObjective::Reward => {
@@ -80,13 +79,11 @@ impl<'a> Holder<'a> {
         let tasks = self.sheet.awards.iter().map(|award| award.task);
         let mut ahead = tasks.filter(|it| robot.is_open(*it));
         let before = ahead.by_ref().take_while(|it| *it != task).last()?;
-        let (from, via) = (place(robot, before)?, place(robot, task)?);
-        let next = ahead.next().and_then(|it| place(robot, it));
-        let onward = next.or(self.robot.end);
-        Some(from.distance(via) + onward.map_or(0.0, |to| via.distance(to) - from.distance(to)))
+        let (from, task) = (robot.details(before)?.last_place(), robot.details(task)?);
+        let next = ahead.next().and_then(|it| robot.details(it));
+        let onward = next.map(|it| it.place).or(self.robot.end);
+        let travel = robot.travel();
+        let longer = |to| travel.distance(task.last_place(), to) - travel.distance(from, to);
+        Some(travel.distance(from, task.place) + travel.carried(&task) + onward.map_or(0.0, longer))
     }
-}
-
-fn place(robot: &Onboard, task: RequestId) -> Option<Place> {
-    Some(robot.details(task)?.place)
 }
