@@ -166,6 +166,8 @@ impl<'a> Builder<'a> {
                 }
             }
             Fault::Partition(ref side) => {
+                let named = side.first().map(|node| (self.timeline.last, *node));
+                self.timeline.named_sides.extend(named);
                 let container = self.container;
                 let side = FxHashSet::from_iter(side);
                 let links = side.iter().flat_map(|node| container.links(**node));

@@ -1,10 +1,13 @@
 //! Which nodes are cut off by links that are down.
 //!
 //! A partition has no side that is right. For a reader, though, the smaller side is the one that is
-//! cut off, so that is how pages and summaries tell it.
+//! cut off, so that is how pages and summaries tell it. Of equal sides, it is the one that the
+//! scenario names.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
+
+use itertools::Itertools;
 
 use crate::model::{Container, ContainerId, LinkId};
 use crate::plan::Nanos;
@@ -31,19 +34,28 @@ pub fn cut_off(
     }
     let whole = parts(container, |_| true);
     let mut before = Vec::new();
+    let mut sides = timeline.named_sides.iter().peekable();
+    let mut named_at = vec![None; container.len()];
     for at in moments.into_keys() {
+        for (begun, node) in sides.peeking_take_while(|(begun, _)| *begun <= at) {
+            named_at[node.index()] = Some(*begun);
+        }
         let now = parts(container, |link| !timeline.is_cut(container, link, at, at));
         let mut sizes = vec![0_usize; container.len()];
-        for part in &now {
+        let mut part_named_at = vec![None; container.len()];
+        for (part, named_at) in now.iter().zip(&named_at) {
             sizes[*part] += 1;
+            part_named_at[*part] = part_named_at[*part].max(*named_at);
         }
-        // The largest part of each component; of equal ones, that with the first node.
-        let mut largest = vec![(0, Reverse(0)); container.len()];
+        // The largest part of each component; of equal ones, that which was not named last, and
+        // then that with the first node.
+        let rank = |part: usize| Some((sizes[part], Reverse(part_named_at[part]), Reverse(part)));
+        let mut largest = vec![None; container.len()];
         for (component, part) in whole.iter().zip(&now) {
-            largest[*component] = largest[*component].max((sizes[*part], Reverse(*part)));
+            largest[*component] = largest[*component].max(rank(*part));
         }
         let is_cut_off =
-            |node: &ContainerId| largest[whole[node.index()]].1 != Reverse(now[node.index()]);
+            |node: &ContainerId| largest[whole[node.index()]] != rank(now[node.index()]);
         let nodes: Vec<ContainerId> = container.nodes().filter(is_cut_off).collect();
         if nodes != before {
             before.clone_from(&nodes);

@@ -46,6 +46,8 @@ pub struct FaultTimeline {
     pub(super) nodes: FxHashMap<ContainerId, Outages>,
     /// By the lower of the two directed links of a pair.
     pub(super) links: FxHashMap<LinkId, Outages>,
+    /// When each partition began, and a node of the side that it names.
+    pub(super) named_sides: Vec<(Nanos, ContainerId)>,
     pub(super) problems: Vec<Arc<Instance>>,
     /// When each problem after the first began.
     pub(super) changes: Vec<Nanos>,
