@@ -4,7 +4,7 @@
 //! Its metrics are used to compose charts (does a text fit?), and to draw glyphs in PNG and PDF
 //! files. SVG files have real text, for which viewers may use a similar font. DejaVu covers Latin,
 //! Greek, Cyrillic, Hebrew, Arabic and many symbols. A missing character is taken from the system's
-//! fonts in PNG and PDF, and from the viewer's in SVG. It counts as one em wide on every machine.
+//! fonts in PNG and PDF, and from the viewer's in SVG. It has the same width on every machine.
 
 use itertools::Itertools;
 
@@ -106,7 +106,7 @@ impl Face {
         for run in dejavu.runs(text) {
             if run.is_missing {
                 for (byte, _) in run.text.char_indices() {
-                    advances[run.start + byte] = self.size;
+                    advances[run.start + byte] = run.ems_per_letter() * self.size;
                 }
             } else {
                 for glyph in dejavu.shape(&run, self.size) {
@@ -210,7 +210,7 @@ fn visible(text: &str) -> String {
 }
 
 /// Replaces control characters and bidirectional control characters by �, and white space by single
-/// spaces.
+/// spaces. Joiners stay where they are part of the spelling, as in Persian and Sinhala.
 pub fn clean(text: &str) -> String {
     let is_hidden = |letter: char| {
         (letter.is_control() && !letter.is_whitespace())
@@ -219,11 +219,25 @@ pub fn clean(text: &str) -> String {
             || u32::from(letter) & 0xfffe == 0xfffe
     };
     // Only the beginning is ever visible, so a very long name costs nothing.
-    let shown: String = text.chars().take(1_000).collect();
-    shown
-        .replace(is_hidden, "\u{fffd}")
-        .split_whitespace()
-        .join(" ")
+    let letters = text.chars().take(1_000).collect_vec();
+    let is_spelling = |position: usize| {
+        // In a Latin word, a joiner would only make two names look alike.
+        let before = letters[..position].last().copied();
+        is_joiner(letters[position]) && before.is_some_and(|it| it >= '\u{600}' && !is_hidden(it))
+    };
+    let shown = letters.iter().enumerate().map(|(position, letter)| {
+        if is_hidden(*letter) && !is_spelling(position) {
+            '\u{fffd}'
+        } else {
+            *letter
+        }
+    });
+    String::from_iter(shown).split_whitespace().join(" ")
+}
+
+/// Whether a character is the zero-width non-joiner or joiner.
+fn is_joiner(letter: char) -> bool {
+    matches!(letter, '\u{200c}' | '\u{200d}')
 }
 
 #[cfg(test)]
@@ -305,6 +319,30 @@ mod tests {
             forms(&format!("\u{5e9} {hello}")),
             forms_apart(&format!("{joined} \u{5e9}"))
         );
+    }
+
+    #[test]
+    fn a_persian_name_keeps_the_gap_between_its_parts() {
+        let parts = ["\u{62e}\u{631}\u{645}", "\u{622}\u{628}\u{627}\u{62f}"];
+        let name = parts.join("\u{200c}");
+        assert_eq!(clean(&name), name);
+        let face = Face::new(11.0);
+        let apart = face.width(parts[0]) + face.width(parts[1]);
+        assert!((face.width(&name) - apart).abs() < 1e-9);
+        assert!((face.width(&parts.concat()) - apart).abs() > 0.1);
+        assert_eq!(clean("a\u{200c}b \u{200d}"), "a\u{fffd}b \u{fffd}");
+    }
+
+    #[test]
+    fn an_urdu_word_is_shaped_as_a_whole_although_dejavu_lacks_a_letter() {
+        let [lahore, hello] = [
+            "\u{644}\u{627}\u{6c1}\u{648}\u{631}",
+            "\u{633}\u{644}\u{627}\u{645}",
+        ];
+        let text = format!("{lahore} {hello}");
+        let runs = shaping::dejavu(false).runs(&text);
+        let missing = runs.iter().filter(|run| run.is_missing);
+        assert_eq!(missing.map(|run| run.text).collect_vec(), [lahore]);
     }
 
     #[test]

@@ -17,6 +17,7 @@ use itertools::Itertools;
 use unicode_bidi::{Level, ParagraphBidiInfo};
 
 use super::glyph::{Form, Glyph};
+use super::is_joiner;
 use crate::geometry::point;
 
 /// A font forgets its shaped runs when it has this many, since a server draws charts without end.
@@ -38,11 +39,39 @@ pub(super) struct Run<'a> {
     pub start: usize,
     pub direction: Direction,
     pub script: Script,
-    /// Whether the font lacks its characters.
+    /// Whether the font lacks its characters, or some of a word whose letters are joined.
     pub is_missing: bool,
 }
 
 impl Run<'_> {
+    /// The space that charts leave for each of its characters if DejaVu lacks them.
+    pub fn ems_per_letter(&self) -> f64 {
+        if self.script == Script::ARABIC {
+            0.6
+        } else {
+            1.0
+        }
+    }
+
+    /// Splits it by what a font lacks. The form of an Arabic letter depends on its neighbours, so a
+    /// word is never split, and a joiner stays with the letter before it.
+    fn split_missing(self, lacks: impl Fn(char) -> bool) -> Vec<Self> {
+        let mut are_missing = Vec::new();
+        for word in self.text.split_inclusive(' ') {
+            let lacks_word = self.script == Script::ARABIC && word.chars().any(&lacks);
+            for letter in word.chars() {
+                are_missing.push(match are_missing.last() {
+                    Some(before) if is_joiner(letter) => *before,
+                    _ => letter != ' ' && lacks_word || lacks(letter),
+                });
+            }
+        }
+        let mut are_missing = are_missing.into_iter();
+        let parts = self.split(|_| are_missing.next() == Some(true));
+        let marked = |(is_missing, part)| Self { is_missing, ..part };
+        parts.into_iter().map(marked).collect()
+    }
+
     /// Splits it wherever the key of the characters changes. The parts are from left to right.
     pub fn split<K: PartialEq>(self, mut key: impl FnMut(char) -> K) -> Vec<(K, Self)> {
         let letters = self.text.chars().chunk_by(|letter| key(*letter));
@@ -123,13 +152,12 @@ impl Shaper {
             let mut script = run.text.chars().find_map(own_script).unwrap_or(run.script);
             let parts = run.split(|letter| {
                 script = own_script(letter).unwrap_or(script);
-                (script, charmap.map_unicode(letter).is_none())
+                script
             });
-            runs.extend(parts.into_iter().map(|((script, is_missing), part)| Run {
-                script,
-                is_missing,
-                ..part
-            }));
+            for (script, part) in parts {
+                let part = Run { script, ..part };
+                runs.extend(part.split_missing(|letter| charmap.map_unicode(letter).is_none()));
+            }
         }
         runs
     }

@@ -5,11 +5,11 @@ use std::collections::HashSet;
 use std::sync::{LazyLock, OnceLock};
 
 use fontdb::{Database, FaceInfo, ID, Style, Weight};
-use harfrust::Font;
+use harfrust::{Font, Script};
 use itertools::Itertools;
 
 use super::shaping::{self, Run, Shaper};
-use super::{Face, Glyph};
+use super::{Face, Glyph, is_joiner};
 
 static FONTS: LazyLock<Database> = LazyLock::new(|| {
     let mut fonts = Database::new();
@@ -70,17 +70,23 @@ fn candidates(weight: Weight) -> Vec<Candidate> {
     faces.map(candidate).collect()
 }
 
-/// The glyphs of a run that DejaVu lacks, from left to right. They take one em for each character,
-/// which is what charts leave free on every machine.
+/// The glyphs of a run that DejaVu lacks, from left to right. They take the space that charts
+/// leave free on every machine.
 pub(super) fn glyphs(run: Run<'_>, face: Face) -> Vec<Glyph> {
     let candidates = if face.is_bold { &BOLD } else { &REGULAR };
     let mut glyphs = Vec::new();
     let mut left = 0.0;
-    for (found, part) in run.split(|letter| candidates.iter().position(|it| it.has(letter))) {
+    let has_all = |font: &Candidate| run.text.chars().all(|it| is_joiner(it) || font.has(it));
+    let parts = match candidates.iter().position(has_all) {
+        // Letters are joined only within one font.
+        found if found.is_some() || run.script == Script::ARABIC => vec![(found, run)],
+        _ => run.split(|letter| candidates.iter().position(|it| it.has(letter))),
+    };
+    for (found, part) in parts {
         let shaper = found.and_then(|found| candidates[found].shaper());
         // If no font has these characters, DejaVu draws empty boxes.
         let shaper = shaper.unwrap_or_else(|| shaping::dejavu(face.is_bold));
-        let space = part.text.chars().count() as f64 * face.size;
+        let space = part.text.chars().count() as f64 * part.ems_per_letter() * face.size;
         for mut glyph in fitted(shaper.shape(&part, face.size), space) {
             glyph.origin.x += left;
             glyphs.push(glyph);
