@@ -123,3 +123,47 @@ fn latencies_of_edges_that_messages_do_not_take_are_named() {
             && !is_named("network: {latency: 1ms}")
     );
 }
+
+#[test]
+fn the_nodes_of_graphml_can_be_named_by_their_labels() {
+    let graph = |[one, other]: [&str; 2], target: &str| {
+        format!(
+            r#"<graphml><key id="d0" for="node" attr.name="label"/><graph edgedefault="undirected">
+<node id="0"><data key="d0">{one}</data></node>
+<node id="1"><data key="d0">{other}</data></node>
+<node id="2"><data key="d0">Odense</data></node>
+<edge source="0" target="{target}"/>
+</graph></graphml>"#
+        )
+    };
+    let scenario = "version: 1\nname: it\nrequest: {nodes: {x: {type: t}}}\nmapping: {t: h}\n\
+        container: {file: it.graphml, keys: {id: label}, attributes: {type: {constant: h}}}";
+    let place = |graph: &str| Place::with(&[("it.yaml", scenario), ("it.graphml", graph)]);
+
+    // Edges refer to ids, also where these are the labels of other nodes.
+    let swapped = place(&graph(["1", "0"], "2"));
+    swapped.run("run it.yaml --no-charts");
+    let file = swapped.path("output/it/seed0-coalition-virtual/graph.json");
+    let read: serde_json::Value = serde_json::from_str(&fs::read_to_string(file).unwrap()).unwrap();
+    for (node, name) in ["1", "0", "Odense"].into_iter().enumerate() {
+        assert_eq!(read["container"][node]["name"], name);
+        assert_eq!(
+            read["container"][node]["attributes"]["id"],
+            node.to_string()
+        );
+    }
+    assert_eq!(read["container_edges"], serde_json::json!([[0, 2]]));
+
+    for (labels, target, line, reason) in [
+        (["Aarhus", "Aarhus"], "1", 3, "another node has the label"),
+        (["Aarhus", " "], "1", 3, "has no `label`"),
+        (["Aarhus", "Ribe"], "Ribe", 5, "unknown node id"),
+    ] {
+        let told = place(&graph(labels, target)).run("validate it.yaml").output;
+        assert!(
+            told.contains(reason) && told.contains(&format!("it.graphml:{line}:")),
+            "{told}"
+        );
+        assert_eq!(told.matches("error:").count(), 1, "{told}");
+    }
+}

@@ -110,7 +110,7 @@ pub struct Role {
 pub struct Options {
     /// Whether edges are directed where the file does not specify it.
     pub directed: bool,
-    /// The keys of node-link JSON. GML and tables take only `id`, and other formats ignore them.
+    /// The keys of node-link JSON. GML, GraphML and tables take only `id`, and other formats ignore them.
     pub keys: Keys,
     /// The keys under which a node or an edge of node-link JSON may have a list or an object.
     pub nested: &'static [&'static str],
@@ -246,7 +246,7 @@ fn fill(
 ) -> Result<(), ParseError> {
     match format {
         Format::NodeLinkJson => node_link::read(text, options, draft),
-        Format::GraphMl => graphml::read(text, draft),
+        Format::GraphMl => graphml::read(text, options.keys.id.as_deref(), draft),
         Format::Gml => gml::read(text, options.keys.id.as_deref(), draft),
         Format::Dot => dot::read(text, draft),
         Format::Csv => csv_edges::read(text, options, draft),

@@ -1,8 +1,10 @@
 //! GraphML (Brandes et al.: "GraphML progress report", Graph Drawing 2001), as the Internet
 //! Topology Zoo, networkx and others write it.
 //!
-//! A node's name is its `id`; labels, which need be neither there nor unique, are attributes. Keys
-//! are typed: `int`, `integer` and `long` are integers, `float` and `double` floats; `string` and
+//! A node's name is its `id`, unless the scenario names an attribute for that. Labels, which need
+//! be neither there nor unique, are attributes.
+//!
+//! Keys are typed: `int`, `integer` and `long` are integers, `float` and `double` floats; `string` and
 //! `boolean` are what they say. A key without `attr.name` goes by its id, one without `attr.type`
 //! is a string. Data of another type or without a declared key are what they look like (`untyped`).
 //! A `<default>` holds for every node or edge that does not say otherwise. An empty number and
@@ -18,6 +20,7 @@
 //!
 //! The document is read in [`pieces`], three times: for its keys, its nodes, and all the rest.
 
+mod names;
 mod pieces;
 
 use std::collections::BTreeMap;
@@ -28,27 +31,41 @@ use roxmltree::Node;
 use rustc_hash::FxHashSet;
 
 use super::draft::{MAX_KEYS, too_many_keys};
-use super::elements::{ENDS, Element, IdKeys, Property, RawValue};
+use super::elements::{ENDS, Element, Property, RawValue};
 use super::untyped::{self, ValueError};
 use super::{Draft, ParseError};
 use crate::tree::{self, Content};
+use names::Names;
 use pieces::{Piece, Pieces};
 
 /// The size of the pieces, in bytes.
 const PIECE_BYTES: usize = 1 << 20;
 
-/// Reads a text into a draft.
-pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), ParseError> {
-    read_in_pieces(text, PIECE_BYTES, draft)
+/// Reads a text into a draft. `name_key` is the attribute that has the names of nodes, if the
+/// scenario says so.
+pub(super) fn read(
+    text: &str,
+    name_key: Option<&str>,
+    draft: &mut Draft,
+) -> Result<(), ParseError> {
+    read_in_pieces(text, name_key, PIECE_BYTES, draft)
 }
 
 /// The same with pieces of another size, which changes nothing in the result.
-pub(super) fn read_in_pieces(text: &str, size: usize, draft: &mut Draft) -> Result<(), ParseError> {
+pub(super) fn read_in_pieces(
+    text: &str,
+    name_key: Option<&str>,
+    size: usize,
+    draft: &mut Draft,
+) -> Result<(), ParseError> {
     let pieces = Pieces::new(text, size)?;
     let mut survey = Survey::default();
     pieces.read_each(draft, |piece, draft| survey.add(piece, draft))?;
     let Survey { keys, groups, .. } = survey;
-    let mut ids = add_nodes(&pieces, &groups, draft)?.into_iter().enumerate();
+    let mut names = Names::new(name_key, &keys);
+    let mut ids = add_nodes(&pieces, &groups, &mut names, draft)?
+        .into_iter()
+        .enumerate();
 
     let mut edge_positions = 0..;
     pieces.read_each(draft, |piece, draft| {
@@ -56,7 +73,8 @@ pub(super) fn read_in_pieces(text: &str, size: usize, draft: &mut Draft) -> Resu
         keys.read_of_graph(graph, draft);
         for (xml, (position, id)) in in_all_graphs(graph, "node").zip(&mut ids) {
             if let Some(id) = id {
-                let attributes = node_attributes(xml, position, &keys, draft);
+                let mut attributes = node_attributes(xml, position, &keys, draft);
+                names.swap_attributes(xml, &mut attributes, draft);
                 draft.attributes(id, attributes, start(xml))?;
             }
         }
@@ -68,10 +86,9 @@ pub(super) fn read_in_pieces(text: &str, size: usize, draft: &mut Draft) -> Resu
                 .and_then(|inner| value_of(inner, "edgedefault"));
             let directed = flag(xml, &edge.field, "directed", ["true", "false"], draft)
                 .or(inner.map(|default| default == "directed"));
-            if let (Some(ends), attributes) = (
-                edge.ends(draft, IdKeys::STANDARD, false),
-                keys.attributes(xml, &edge, draft),
-            ) {
+            if let (Some(ends), attributes) =
+                (names.ends(&edge, draft), keys.attributes(xml, &edge, draft))
+            {
                 draft.edge(ends, directed, attributes, edge.at)?;
             }
         }
@@ -153,6 +170,7 @@ fn is_group(node: Node) -> bool {
 fn add_nodes(
     pieces: &Pieces,
     groups: &FxHashSet<String>,
+    names: &mut Names,
     draft: &mut Draft,
 ) -> Result<Vec<Option<ContainerId>>, ParseError> {
     let mut linked = FxHashSet::default();
@@ -170,7 +188,7 @@ fn add_nodes(
             let is_node =
                 !is_group(xml) || value_of(xml, "id").is_some_and(|id| linked.contains(id));
             let id = if is_node {
-                element(xml, ids.len()).add_node(draft, IdKeys::STANDARD)?
+                names.add_node(xml, ids.len(), draft)?
             } else {
                 None
             };

@@ -541,7 +541,7 @@ fn a_small_graphml_file_cannot_fill_the_memory_by_its_defaults() {
     let finish = |max_values| {
         let mut draft = Draft::default();
         draft.max_values = max_values;
-        graphml::read(&text, &mut draft).unwrap_or_else(|error| draft.report(error));
+        graphml::read(&text, None, &mut draft).unwrap_or_else(|error| draft.report(error));
         draft.finish("")
     };
     assert_eq!(finish(50 * 9 + 50 * 5).unwrap().builder.len(), 9);

@@ -40,7 +40,7 @@ section! {
         /// whether edges are directed if the file does not specify it
         directed: bool = Boolean.or("false"),
         /// the keys of node-link JSON, if the file does not use those of networkx; for a table, its
-        /// column of ids
+        /// column of ids; for GML and GraphML, the attribute with the names of nodes
         keys: Keys = Keys::FORM.such_as(&["{nodes: entity, edges: link, source: s, target: d}"]),
         /// what becomes of a row of a table of nodes that may be the sum of the others; by default it is
         /// refused
@@ -419,10 +419,10 @@ impl GraphFile {
             let has_only_id = keys.each_entry().all(|entry| entry.key() == "id");
             match format {
                 None | Some(Format::NodeLinkJson) => {}
-                Some(Format::Gml | Format::Csv) if has_only_id => {}
+                Some(Format::Gml | Format::GraphMl | Format::Csv) if has_only_id => {}
                 Some(_) => keys.on_key().refuse(
-                    "`keys` applies only to the format `node_link`, and `keys.id` also to `gml` and \
-                     `csv`",
+                    "`keys` applies only to the format `node_link`, and `keys.id` also to `gml`, \
+                     `graphml` and `csv`",
                     None,
                 ),
             }

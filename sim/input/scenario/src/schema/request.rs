@@ -51,7 +51,7 @@ pub const REQUEST: Form = declare! {
         /// the file format; by default inferred from the extension
         "format" = Word(Format::NAMES),
         /// the keys of node-link JSON, if the file does not use those of networkx; for a table, its
-        /// column of ids
+        /// column of ids; for GML and GraphML, the attribute with the names of nodes
         "keys" = Keys::FORM.such_as(&["{id: name}"]),
         /// a CSV table of scores, relative to the scenario: a row for each container node and a
         /// column for each request node, or a row for each bid. Without `nodes` or `file`, it also

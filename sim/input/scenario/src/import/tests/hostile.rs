@@ -197,7 +197,8 @@ const GROUPS: &str = r#"<g:graphml xmlns:g="g"><g:key id="w" attr.type="int"/><g
 fn in_pieces(text: &str, size: usize) -> Result<String, Vec<(Option<usize>, String)>> {
     let described = |error: ParseError| (error.at, format!("{}: {}", error.field, error.message));
     let mut draft = Draft::default();
-    graphml::read_in_pieces(text, size, &mut draft).map_err(|error| vec![described(error)])?;
+    graphml::read_in_pieces(text, None, size, &mut draft)
+        .map_err(|error| vec![described(error)])?;
     match draft.finish(text) {
         Ok(it) => Ok(format!("{:?} {:?}", it.builder.build(), it.warnings)),
         Err(errors) => Err(errors.into_iter().map(described).collect()),
