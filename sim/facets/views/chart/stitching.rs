@@ -1,5 +1,5 @@
 //! The `stitching` chart: the container graph, laid out as a map or by forces, the request nodes in
-//! rows above it, and dotted stitches between them. Nodes are coloured by `rank` or another number,
+//! rows above it, and dotted stitches between them. Nodes are coloured by an attribute that decides,
 //! and shaped by type. The paths of request edges are coloured lines along links. With many
 //! holders and no request edges, it is a `matrix` instead.
 
@@ -17,6 +17,7 @@ use crate::style;
 use crate::views::chart::heading;
 use crate::wording::{count, counted};
 
+mod coloring;
 pub mod container;
 mod excerpt;
 pub mod labels;

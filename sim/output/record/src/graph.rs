@@ -7,9 +7,11 @@ use std::path::Path;
 use std::sync::Arc;
 
 use huddle_problem::model::{
-    Amount, ContainerId, Instance, Necessity, RequestNode, TYPE_ATTRIBUTE, UNLIMITED, Value, WHOLE,
+    Amount, Condition, ContainerId, Instance, Necessity, RequestNode, TYPE_ATTRIBUTE, UNLIMITED,
+    Value, WHOLE,
 };
 use huddle_problem::plan::Nanos;
+use itertools::Itertools;
 
 use crate::FileError;
 use crate::file::{ReadError, read_json, write_file};
@@ -59,6 +61,7 @@ impl GraphRecord {
                 .iter()
                 .map(|edge| (edge.from.0, edge.to.0))
                 .collect(),
+            deciding_attributes: deciding_attributes(instance),
             link_resources: LinkResource::all_of(instance),
             problems: Vec::new(),
             end_points: instance
@@ -193,6 +196,19 @@ impl ProblemRecord {
             nodes: BTreeMap::new(),
         }
     }
+}
+
+/// The attributes that conditions name, and then those that `credits` reads.
+fn deciding_attributes(instance: &Instance) -> Vec<String> {
+    let named = instance.conditions.iter().filter_map(|it| match it {
+        Condition::Attribute(condition) => Some(&*condition.attribute),
+        Condition::Composition(condition) => condition.composition.attribute(),
+    });
+    let read = instance.credits.iter().flat_map(|it| it.attributes());
+    let known: BTreeSet<&str> = instance.container.attributes().collect();
+    let all = named.chain(read.map(String::as_str)).unique();
+    let all = all.filter(|name| known.contains(name));
+    all.map(str::to_owned).collect()
 }
 
 fn has_changed(before: &Instance, after: &Instance, node: ContainerId) -> bool {

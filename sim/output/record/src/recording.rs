@@ -70,6 +70,9 @@ pub struct GraphRecord {
     pub request: Vec<GraphNode>,
     /// Request edges as positions in `request`.
     pub request_edges: Vec<(u32, u32)>,
+    /// The attributes of container nodes that conditions name, and then those that `credits` reads.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub deciding_attributes: Vec<String>,
     /// The resources of links.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub link_resources: Vec<LinkResource>,

@@ -8,21 +8,20 @@ use huddle_record::{GraphNode, GraphRecord};
 use itertools::Itertools;
 use plotters::style::Color as _;
 
+use super::coloring::{Coloring, amount_of};
 use super::labels::Labels;
 use super::traffic::Traffic;
 use super::{Stitches, excerpt, request};
 use crate::adjacency::{Edge, evenly_sampled, renumbered};
 use crate::font::Face;
-use crate::geometry::{Area, Point, point, range};
-use crate::layout::{self, map};
-use crate::legend::{self, Legend};
+use crate::geometry::{Area, Point, point};
+use crate::layout;
+use crate::legend::Legend;
 use crate::scene::Scene;
 use crate::shape::{self, SHAPES, Types};
 use crate::style::{self, Color, LABEL};
 use crate::wording::{amount, count};
 
-/// The colour of nodes without the attribute that colours the others.
-const WITHOUT_AMOUNT: Color = style::rgb(0xc4c4c4);
 const EDGE: Color = style::rgb(0xbdc3c9);
 /// The face of nodes that hold nothing, and of what a holder gives away.
 const SMALL_NOTE: Face = Face::new(10.0).color(style::MUTED);
@@ -81,11 +80,7 @@ pub struct Drawing<'a> {
     pub height: f64,
     /// The shapes of their types.
     pub types: Types<'a>,
-    /// The attribute that colours nodes: `rank`, or the first one with numbers that are no
-    /// coordinates.
-    attribute: &'a str,
-    /// Its least and greatest amount, if any node has one.
-    amounts: Option<(f64, f64)>,
+    coloring: Option<Coloring<'a>>,
 }
 
 impl<'a> Drawing<'a> {
@@ -134,7 +129,6 @@ impl<'a> Drawing<'a> {
                 is_stopped: false,
                 has_loop: loops.contains(&(position as u32, position as u32)),
             });
-        let attribute = coloring_attribute(&records);
         Self {
             graph,
             nodes: nodes.collect(),
@@ -143,8 +137,7 @@ impl<'a> Drawing<'a> {
             cut,
             height: layout.height * down,
             types: Types::of(records.iter().map(|node| node.kind.as_str())),
-            attribute,
-            amounts: range(records.iter().filter_map(|node| amount_of(node, attribute))),
+            coloring: Coloring::choose(graph, &records),
         }
     }
 
@@ -211,10 +204,7 @@ impl<'a> Drawing<'a> {
     /// Draws the nodes; holders come last.
     pub fn draw_nodes(&self, scene: &mut Scene) {
         for node in self.nodes.iter().ordered_by_key(|node| node.held.is_some()) {
-            let amount = amount_of(node.record, self.attribute).zip(self.amounts);
-            let color = amount.map_or(WITHOUT_AMOUNT, |(amount, range)| {
-                style::sequential(amount, range)
-            });
+            let color = Coloring::color(self.coloring.as_ref(), node.record);
             let shape = self.types.shape(&node.record.kind);
             if node.held.is_some() {
                 draw_ring(scene, shape, node.at, node.radius);
@@ -367,23 +357,8 @@ impl<'a> Drawing<'a> {
                 );
             });
         }
-        if let Some((low, high)) = self.amounts {
-            let name = LABEL.shorten(self.attribute, 150.0);
-            let ends = [format!("{name} {}", amount(low)), amount(high)];
-            if low < high {
-                legend.add("", legend::scale_width(&ends), |scene, key| {
-                    legend::draw_scale(scene, key, &ends);
-                });
-            } else {
-                legend.add_color(&ends[0], style::sequential(low, (low, high)));
-            }
-            if self
-                .nodes
-                .iter()
-                .any(|node| amount_of(node.record, self.attribute).is_none())
-            {
-                legend.add_color(&format!("no {name}"), WITHOUT_AMOUNT);
-            }
+        if let Some(coloring) = &self.coloring {
+            coloring.add_keys(&mut legend);
         }
         legend.break_line();
         let own = self.types.own.iter().map(|(name, nodes)| match *name {
@@ -417,32 +392,6 @@ fn draw_stopped(scene: &mut Scene, shape: usize, at: Point, radius: f64) {
     for corner in [point(radius, radius), point(radius, -radius)] {
         scene.line([at - corner, at + corner], 1.5, style::VERMILLION);
     }
-}
-
-fn coloring_attribute<'a>(nodes: &[&'a GraphNode]) -> &'a str {
-    let coordinates = map::coordinates(nodes)
-        .map(|(names, _)| names.to_vec())
-        .unwrap_or_default();
-    let numeric = nodes
-        .iter()
-        .flat_map(|node| &node.attributes)
-        .filter(|(_, value)| value.is_number());
-    let first = numeric
-        .map(|(name, _)| name.as_str())
-        .filter(|name| !coordinates.contains(name))
-        .min();
-    first
-        .filter(|_| nodes.iter().all(|node| node.rank.is_none()))
-        .unwrap_or("rank")
-}
-
-fn amount_of(node: &GraphNode, attribute: &str) -> Option<f64> {
-    let amount = if attribute == "rank" {
-        node.rank
-    } else {
-        node.attributes.get(attribute)?.as_f64()
-    };
-    amount.filter(|amount| amount.is_finite())
 }
 
 /// What a holder gives away of its resources, such as `cpu 14 of 16`; nothing if its request nodes

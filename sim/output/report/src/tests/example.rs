@@ -306,6 +306,7 @@ impl Run {
             container_edges: edges,
             container_shortcuts: Vec::new(),
             cuts: Vec::new(),
+            deciding_attributes: Vec::new(),
             link_resources: Vec::new(),
             problems: Vec::new(),
             end_points: Default::default(),
