@@ -2,8 +2,9 @@
 //!
 //! ```text
 //! maps      the container at a few moments, each node in the colour of its view
+//! progress  in an auction with standing bids, their sum
 //! views     the shares of these views over time, and the agreement
-//! welfare   of the leading view, beside the optimum; below it, any rising bids
+//! welfare   of the leading view, beside the optimum
 //! messages  sent per interval
 //! ```
 
@@ -53,19 +54,32 @@ pub fn compose(recording: &Recording, width: f64, panels: &[Panel]) -> Option<Sc
     if is_shown(Panel::Maps) || is_shown(Panel::Agreement) {
         chart.draw_legend(is_shown(Panel::Agreement));
     }
+    let bids = RisingBids::of(recording);
     if let Some(graph) = recording.graph.as_ref().filter(|_| is_shown(Panel::Maps)) {
         let maps = Maps::new(graph, series, summary.seed);
-        maps.draw(&mut chart.scene, series, summary, &chart.colors);
+        maps.draw(
+            &mut chart.scene,
+            series,
+            summary,
+            &chart.colors,
+            bids.as_ref(),
+        );
         notes.extend(maps.note());
+    }
+    // Agreement and welfare would look as if such an auction were over after its first round.
+    if let Some(bids) = &bids
+        && (is_shown(Panel::Agreement) || is_shown(Panel::Welfare))
+    {
+        chart.draw_rising_bids(bids);
+        if is_shown(Panel::Agreement) {
+            notes.extend(bids.note());
+        }
     }
     if is_shown(Panel::Agreement) {
         chart.draw_views(130.0);
     }
     if is_shown(Panel::Welfare) {
         chart.draw_welfare(has_local_views);
-        if let Some(bids) = RisingBids::of(recording) {
-            chart.draw_rising_bids(&bids);
-        }
     }
     if is_shown(Panel::Messages) {
         chart.draw_messages();
@@ -337,8 +351,8 @@ impl<'a> Composer<'a> {
     }
 
     fn draw_rising_bids(&mut self, bids: &RisingBids) {
-        self.write_heading(RisingBids::HEADING);
-        let plot = self.begin_plot(80.0, bids.axis());
+        self.write_heading(bids.heading());
+        let plot = self.begin_plot(100.0, bids.axis());
         let plot = self.draw_grid(plot);
         bids.draw(&mut self.scene, &plot, self.end_ms);
         self.plots.push(plot);

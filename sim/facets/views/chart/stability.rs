@@ -135,7 +135,7 @@ pub fn compose(recording: &Recording, width: f64) -> Option<Scene> {
     if let Some(bids) = rising_bids {
         let area = Area {
             left,
-            ..wide_panel(&mut scene, RisingBids::HEADING, 80.0)
+            ..wide_panel(&mut scene, bids.heading(), 80.0)
         };
         let plot = Plot::new(&mut scene, area, Axis::time(end_ms), bids.axis());
         bids.draw(&mut scene, &plot, end_ms);

@@ -162,10 +162,13 @@ function addSeries() {
   ]
     .filter(Boolean)
     .join("");
+  const rounds = RUN.has_standing_bids
+    ? ". Nodes can agree after each round, while the bids go on"
+    : "";
   if (!hasLocalViews()) {
     addChart(
       viewsTitle,
-      `${viewsNote}; the line is the share of the leading one${sampled}`,
+      `${viewsNote}; the line is the share of the leading one${sampled}${rounds}`,
       190,
       drawViews,
     );

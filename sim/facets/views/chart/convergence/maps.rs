@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use huddle_problem::model::order::OrderItems;
 use huddle_record::{GraphRecord, Summary, TimeSeriesRecord};
+use itertools::Itertools;
 
 use crate::adjacency::{Edge, evenly_sampled, renumbered};
 use crate::geometry::{Area, Point, point};
@@ -12,6 +13,7 @@ use crate::layout::{self, Layout};
 use crate::scene::Scene;
 use crate::style::{self, Color, LABEL, NOTE, rgb};
 use crate::views::chart::markers::last_period;
+use crate::views::chart::rising_bids::RisingBids;
 use crate::views::chart::stitching::positions;
 use crate::views::chart::view_colors::{Frame, ViewColors};
 use crate::wording::{count, counted, milliseconds, percent};
@@ -72,13 +74,14 @@ impl<'a> Maps<'a> {
         }
     }
 
-    /// Adds a row of maps to a scene.
-    pub fn draw(
+    /// Adds a row of maps to a scene. They follow the `bids`, if these rise.
+    pub(super) fn draw(
         &self,
         scene: &mut Scene,
         series: &TimeSeriesRecord,
         summary: &Summary,
         colors: &ViewColors<'_>,
+        bids: Option<&RisingBids>,
     ) {
         let fitting =
             (((scene.inner_width() + GAP) / (MIN_WIDTH + GAP)) as usize).clamp(1, MAX_MAPS);
@@ -90,14 +93,19 @@ impl<'a> Maps<'a> {
         } else {
             0.0
         };
-        let row = scene.row(34.0 + self.layout.height * scale + 2.0 * padding + names);
+        let caption = if bids.is_some() { 48.0 } else { 34.0 };
+        let row = scene.row(caption + self.layout.height * scale + 2.0 * padding + names);
 
-        let moments = moments(
-            &colors.frames(),
-            summary,
-            series.end_ms(summary.ended_at_ms),
-            fitting,
-        );
+        let frames = colors.frames();
+        let moments = match bids {
+            Some(bids) => moments_of_bidding(&frames, bids, fitting),
+            None => moments(
+                &frames,
+                summary,
+                series.end_ms(summary.ended_at_ms),
+                fitting,
+            ),
+        };
         for (column, at_ms) in moments.into_iter().enumerate() {
             let left = row.left + column as f64 * (width + GAP);
             let cell = Area {
@@ -107,8 +115,16 @@ impl<'a> Maps<'a> {
             };
             scene.fill(cell, rgb(0xf3f4f5));
             write_caption(scene, cell, series, at_ms);
+            if let Some(bids) = bids {
+                let at = point(cell.centre().x, cell.top + 39.0);
+                scene.text(
+                    &NOTE.cut(&bids.caption(at_ms), cell.width()),
+                    at,
+                    NOTE.centred(),
+                );
+            }
             let drawing = Area {
-                top: cell.top + 34.0,
+                top: cell.top + caption,
                 bottom: cell.bottom - names,
                 ..cell
             };
@@ -248,6 +264,30 @@ fn write_caption(scene: &mut Scene, cell: Area, series: &TimeSeriesRecord, at_ms
     );
     let agree = NOTE.cut(&format!("{} agree", percent(agreement)), cell.width());
     scene.text(&agree, at + point(0.0, 14.0), NOTE.centred());
+}
+
+/// Chooses at most `wanted` moments at which bids or views change: the first, the last, and those
+/// nearest to equal steps between them. Colours would not tell, since most views are rare ones.
+fn moments_of_bidding(frames: &[Frame], bids: &RisingBids, wanted: usize) -> Vec<f64> {
+    // The first frame only says where nodes begin.
+    let of_views = frames.iter().skip(usize::from(frames.len() > 1));
+    let changes = of_views.map(|frame| frame.at_ms).chain(bids.changes());
+    let changes = changes.ordered_by(f64::total_cmp).collect_vec();
+    let (Some(first), Some(last)) = (changes.first(), changes.last()) else {
+        return Vec::new();
+    };
+    let mut chosen: Vec<f64> = Vec::new();
+    for step in 0..wanted {
+        let aim = last - (last - first) * step as f64 / (wanted - 1).max(1) as f64;
+        // Two maps with the same time above them would look like a contradiction.
+        let captions = chosen.iter().copied().map(milliseconds).collect_vec();
+        let nearest = changes
+            .iter()
+            .ordered_by(|one, other| (*one - aim).abs().total_cmp(&(*other - aim).abs()))
+            .find(|at_ms| !captions.contains(&milliseconds(**at_ms)));
+        chosen.extend(nearest);
+    }
+    chosen.into_iter().ordered_by(f64::total_cmp).collect()
 }
 
 /// Chooses at most `wanted` moments that tell the story of a run: its last state, the states that
