@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use huddle_sim::facets::market::LivePrices;
+use huddle_sim::facets::routes::legs_so_far;
 use huddle_sim::facets::views::chart::headline::Headline;
 use huddle_sim::facets::views::explanation::Unstitched;
 use huddle_sim::facets::views::page::history::History;
@@ -37,6 +38,10 @@ impl Sources {
         let mut data = self.history.data(series, end_ms, summary);
         if let Some(prices) = &self.prices {
             data["prices"] = prices.page_data(&self.problem);
+            data["price_sign"] = prices.sign().into();
+        }
+        if self.problem.travel().map().is_some() {
+            data["legs"] = json!(legs_so_far(&self.problem, series));
         }
         data
     }

@@ -14,6 +14,7 @@ use huddle_problem::plan::Nanos;
 use huddle_problem::run::Run;
 use huddle_problem::wording::count;
 
+use super::drop_outs::Losers;
 use super::last_prices::LastPrices;
 use super::restarts::Restarts;
 use crate::FacetObserver;
@@ -51,6 +52,8 @@ pub struct History {
     /// How often a price or its holder has changed.
     pub changes: u64,
     pub last: LastPrices,
+    /// Empty under standing bids, where each loser has a last bid of its own.
+    pub losers: Losers,
     /// `None` unless faults can begin new auctions, whose payments matter.
     restarts: Option<Restarts>,
     standing: BTreeMap<RequestId, Standing>,
@@ -65,6 +68,7 @@ impl History {
             rows: Vec::new(),
             changes: 0,
             last: LastPrices::new(run.protocol.pricing),
+            losers: Losers::default(),
             restarts,
             standing: BTreeMap::new(),
             is_thinned: false,
@@ -79,7 +83,15 @@ impl History {
 
     fn set_price(&mut self, event: &Event, request: RequestId, new: Standing) {
         let before = self.standing.get(&request).copied();
-        if new.version > 0 && Some(new) < before {
+        let is_outdated = new.version > 0 && Some(new) < before;
+        if !self.last.are_standing_bids() {
+            if !is_outdated {
+                self.losers.set_price(request, new);
+            } else if let Some(bidder) = new.holder {
+                self.losers.bid(request, bidder);
+            }
+        }
+        if is_outdated {
             return;
         }
         self.standing.insert(request, new);
@@ -135,6 +147,9 @@ impl Observer for History {
         }
         self.last.observe(event);
         match event.kind {
+            EventKind::Bid { request, .. } if !self.last.are_standing_bids() => {
+                self.losers.bid(request, event.node);
+            }
             EventKind::Price {
                 request,
                 price,

@@ -10,12 +10,16 @@ use huddle_problem::run::Run;
 use serde_json::{Value, json};
 
 use super::history::History;
+use super::side::Side;
 use super::{page, table};
 use crate::FacetObserver;
 
 /// A history that the run writes, and that others can read meanwhile. It is a section of that run.
 #[derive(Clone, Debug)]
-pub struct LivePrices(Arc<Mutex<History>>);
+pub struct LivePrices {
+    history: Arc<Mutex<History>>,
+    side: Side,
+}
 
 impl LivePrices {
     /// Lets a run that has not begun share its prices; `None` if its protocol records none.
@@ -23,18 +27,27 @@ impl LivePrices {
         if !run.protocol.records_prices {
             return None;
         }
-        let prices = Self(Arc::new(Mutex::new(History::of(run)?)));
+        let prices = Self {
+            history: Arc::new(Mutex::new(History::of(run)?)),
+            side: Side::expected(run),
+        };
         run.sections.insert(prices.clone());
         Some(prices)
     }
 
     /// What the page of a recorded run has as `prices`.
     pub fn page_data(&self, problem: &Instance) -> Value {
-        json!(page::series(&table::of(problem, &self.history())))
+        let table = table::of(problem, &self.history());
+        json!(page::series(&self.side.table(&table)))
+    }
+
+    /// What it has as `price_sign`: −1 if these prices are costs, shown as positive amounts.
+    pub fn sign(&self) -> f64 {
+        self.side.shown(1.0)
     }
 
     fn history(&self) -> MutexGuard<'_, History> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.history.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

@@ -1,7 +1,7 @@
 //! The market: what nodes pay for what they hold, and how prices came about.
 //!
 //! ```text
-//! events ──▶ history (prices, values) ──▶ prices.csv, last_bids.csv ──▶ chart, replay, explain
+//! events ──▶ history (prices, values) ──▶ prices.csv, last_bids.csv, drop_outs.csv ──▶ chart, replay, explain
 //!               │ last prices, restarts
 //!               ▼
 //! outcome ──▶ settlement (holders ──▶ vcg, final prices ──▶ limits) ──▶ payments ──▶ table, screen, chart
@@ -14,6 +14,7 @@
 //! the same accounts sum these up.
 
 mod bid_table;
+mod drop_outs;
 mod final_prices;
 mod history;
 mod holder;
@@ -45,8 +46,8 @@ pub use huddle_problem::model::Limit;
 use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::{Plan, RecordLevel};
 use huddle_problem::run::Run;
+use huddle_record::{LastBids, ReadError, Recording, Summary};
 pub use huddle_record::{PriceRow, PriceSummary, PriceTable};
-use huddle_record::{ReadError, Recording, Summary};
 use huddle_scenario::reading::Cursor;
 use huddle_screen::table::Rows;
 
@@ -146,6 +147,8 @@ impl Results for Market {
         };
         if history.last.are_standing_bids() {
             last_bids::write(files.folder, outcome, &history.last)?;
+        } else if history.losers.has_prices() {
+            history.losers.write(files.folder, outcome, &history.last)?;
         }
         table::write(files.folder, &outcome.request().problem, history)
     }
@@ -164,6 +167,9 @@ impl Results for Market {
         }
         if let Some(bids) = last_bids::read(folder, version)? {
             recording.sections.insert(bids);
+        }
+        if let Some(losers) = drop_outs::read(folder, version)? {
+            recording.sections.insert(losers);
         }
         Ok(())
     }
@@ -190,6 +196,9 @@ impl Presentation for Market {
         if let Some(table) = recording.sections.get::<PriceTable>() {
             let side = Side::of(recording, table);
             data.insert("prices", &page::series(&side.table(table)));
+            data.insert("is_bidding_open", &recording.summary.is_bidding_open());
+            let standing = recording.sections.get::<LastBids>();
+            data.insert("has_standing_bids", &standing.is_some());
             data.insert("price_sign", &side.shown(1.0));
             data.insert("paid", &prices_chart::paid(recording, table, side));
             data.insert(

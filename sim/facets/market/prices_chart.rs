@@ -79,7 +79,10 @@ pub fn compose(recording: &Recording, width: f64) -> Option<Scene> {
             credits(high)
         ),
     };
-    let reading = if last_bids.is_some() {
+    let reading = if last_bids.is_some() && summary.is_bidding_open() {
+        "Each line is a request node, at the bid of its holder. At a dot it changes hands, and a cross \
+         is the latest bid of another bidder."
+    } else if last_bids.is_some() {
         "Each line is a request node, at the bid of its holder. At a dot it changes hands, and at a \
          cross another bidder has stopped."
     } else {

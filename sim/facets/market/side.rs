@@ -3,11 +3,12 @@
 
 use std::borrow::Cow;
 
+use huddle_problem::run::{Pricing, Run};
 use huddle_record::{LastBids, Recording};
 
-use super::{Payments, PriceTable};
+use super::{Payments, PriceTable, payments};
 
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Side {
     /// Holders pay.
     Sale,
@@ -28,6 +29,24 @@ impl Side {
             }
         };
         if is_purchase {
+            Self::Purchase
+        } else {
+            Self::Sale
+        }
+    }
+
+    /// That of a run which has no holders yet: a purchase if even the best credits are costs.
+    pub fn expected(run: &Run) -> Self {
+        if run.protocol.pricing != Pricing::StandingBids && !payments::apply_to(&run.plan) {
+            return Self::Sale;
+        }
+        let problem = &run.plan.instance;
+        let best = problem.request.requested().filter_map(|request| {
+            let nodes = problem.container.nodes();
+            let values = nodes.filter_map(|node| problem.value(node, request).ok());
+            values.max().map(|credits| credits.to_f64())
+        });
+        if best.sum::<f64>() < 0.0 {
             Self::Purchase
         } else {
             Self::Sale

@@ -2,7 +2,7 @@
 
 pub mod captions;
 pub mod convergence;
-mod disruptions;
+pub(super) mod disruptions;
 pub mod heading;
 pub mod headline;
 pub mod holders;

@@ -39,7 +39,7 @@ use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 
 use huddle_problem::faults::{FaultError, Step, surviving_problem};
-use huddle_problem::model::order::OrderItems;
+use huddle_problem::model::order::{OrderItems, OrderSlice};
 use huddle_problem::model::{
     ContainerId, Credits, EdgeId, Instance, Path, Paths, RequestId, Stitching, Tender,
 };
@@ -108,7 +108,7 @@ pub struct Explanation {
     pub bidders: usize,
     /// Why the others cannot, the most frequent reason first.
     pub ruled_out: Vec<RuledOut>,
-    /// Bidders that do not hold it, most credits first.
+    /// Bidders that do not hold it, most credits first. Those that are gone unnoticed come last.
     pub rivals: Vec<Rival>,
     /// Number of rivals that are not listed.
     pub rivals_more: usize,
@@ -454,6 +454,15 @@ impl<'a> Explainer<'a> {
         let name = instance.request.name(request).to_owned();
         let (rivals, bidders, mut ruled_out) = self.rivals(request);
         let nodes = instance.container.len();
+        let unnoticed = self.unnoticed_rivals(request);
+        if !unnoticed.is_empty() {
+            let names = unnoticed.iter().map(|rival| rival.node.clone());
+            ruled_out.push(RuledOut {
+                reason: "gone, although nobody has noticed".to_owned(),
+                nodes: unnoticed.len(),
+                names: names.take(RuledOut::MAX_NAMES).collect(),
+            });
+        }
         let elsewhere = nodes
             - bidders
             - ruled_out
@@ -510,6 +519,7 @@ impl<'a> Explainer<'a> {
                 .iter()
                 .enumerate()
                 .map(|(rank, node)| self.rival(request, *node, rank))
+                .chain(unnoticed.into_iter().take(self.settings.rivals))
                 .collect(),
             rivals_more: more.len(),
             rivals_more_equal: more.iter().take_while(is_equal).count(),
@@ -548,6 +558,36 @@ impl<'a> Explainer<'a> {
         let rivals =
             rivals.ordered_by_cached_key(|node| (Reverse(self.credits(*node, request)), *node));
         (rivals.collect(), bidders.len(), ruled_out)
+    }
+
+    /// The nodes that are gone at the end, but whose bids on a request node still set its price.
+    fn unnoticed_rivals(&self, request: RequestId) -> Vec<Rival> {
+        let container = &self.instance.container;
+        let wanted = self.instance.request.name(request);
+        let mut rivals = Vec::new();
+        for node in container.nodes() {
+            if container.component_of(node).is_none()
+                && let Some(drop_out) = self.auctions.drop_out(wanted, container.name(node))
+                && drop_out.is_unnoticed
+            {
+                let bidder = self.holder(request, node);
+                rivals.push(Rival {
+                    bids_recorded: auction::are_recorded(self.recording, &bidder.node),
+                    node: bidder.node,
+                    credits: bidder.credits,
+                    bids: bidder.bids,
+                    boost: bidder.boost,
+                    breaks: Vec::new(),
+                    fixes: Vec::new(),
+                    valid: false,
+                    gain: None,
+                    alternative: None,
+                    why: drop_out.to_string(),
+                });
+            }
+        }
+        rivals.order_by(|one, other| other.credits.total_cmp(&one.credits));
+        rivals
     }
 
     fn unstitched(&self) -> &Unstitched<'a> {
@@ -598,7 +638,7 @@ impl<'a> Explainer<'a> {
         let wanted = self.instance.request.name(request);
         let name = self.instance.container.name(node);
         let why = auction::with_drop_out(
-            self.auctions.drop_out(request, wanted, name),
+            self.auctions.drop_out(wanted, name),
             Some(self.why(request, node, &swap, alternative)),
         );
         let valid = swap.is_valid() && !self.recording.summary.request().is_any_held_twice();

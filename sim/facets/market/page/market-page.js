@@ -16,11 +16,11 @@ import {
   paymentsText,
 } from "huddle/payments.js";
 import {
-  PRICE_SIGN,
   addPriceCharts,
   biddingAt,
   highlightSelected,
   inspectBidding,
+  priceSign,
 } from "huddle/prices.js";
 import { RUN, SELECTION, SUMMARY, extendViewer } from "huddle/run.js";
 
@@ -45,15 +45,18 @@ function inspectLot(lot, time) {
   const { text, payment } = paymentFor(lot);
   const parts = [element("h3", "Its price"), element("p", text, "paid")];
   const price = bidding?.price ?? null;
-  if (price !== null && PRICE_SIGN * price !== payment) {
+  if (price !== null && priceSign() * price !== payment) {
     const isRead =
       SUMMARY.payment_rule === "price" ||
       (SUMMARY.payment_rule === "first_price" && SUMMARY.standing_bids);
     const role = isRead ? "" : ", which only chose the holder";
+    const state = RUN.is_bidding_open
+      ? "When the run ended, the bidding on it stood"
+      : "The bidding on it ended";
     parts.push(
       element(
         "p",
-        `The bidding on it ended at ${formatAmount(price)}${payment === undefined ? "" : role}.`,
+        `${state} at ${formatAmount(price)}${payment === undefined ? "" : role}.`,
         "muted small",
       ),
     );

@@ -13,7 +13,7 @@ import {
 import { HISTORY, REQUESTS } from "huddle/data.js";
 import { foldedTable } from "huddle/folded.js";
 import { formatAmount } from "huddle/format.js";
-import { RUN, SELECTION, SUMMARY } from "huddle/run.js";
+import { RUN, SELECTION } from "huddle/run.js";
 
 /**
  * The prices of one request node, or other values of it.
@@ -42,8 +42,8 @@ const columns = () => (RUN.isLive ? HISTORY?.prices : RUN.prices) ?? [];
  */
 const paid = () => new Map(Object.entries(RUN.paid ?? {}));
 
-/** -1 in a purchase, whose costs are shown as positive amounts. A live run keeps the signs. */
-export const PRICE_SIGN = RUN.price_sign ?? 1;
+/** -1 in a purchase, whose costs are shown as positive amounts. */
+export const priceSign = () => (RUN.isLive ? HISTORY : RUN)?.price_sign ?? 1;
 
 /** The table of the bidding begins with this many request nodes. */
 const FIRST_LOTS = 6;
@@ -142,7 +142,7 @@ export function addPriceCharts() {
       ? "request node"
       : `of ${shown} of ${REQUESTS.length} request nodes`;
     const rings = name === null ? paid() : new Map();
-    const verb = PRICE_SIGN < 0 ? "is paid" : "pays";
+    const verb = priceSign() < 0 ? "is paid" : "pays";
     const notes = [
       `a line for each ${which}; select one to highlight it`,
       ...(rings.size > 0
@@ -152,7 +152,7 @@ export function addPriceCharts() {
     ];
     CHARTS.push(
       addChart(
-        name ?? (SUMMARY.standing_bids ? "Standing bids" : "Prices"),
+        name ?? (RUN.has_standing_bids ? "Standing bids" : "Prices"),
         notes.join(". "),
         220,
         (/** @type {any} */ plot) =>

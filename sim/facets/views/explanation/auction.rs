@@ -1,15 +1,18 @@
 //! Reads bids and reassignments of a request node from the recording.
 
+use std::collections::BTreeSet;
 use std::fmt;
 
 use huddle_problem::model::{RequestId, Value};
 use huddle_problem::plan::Plan;
 use huddle_problem::run::Pricing;
 use huddle_problem::wording::decimal;
-use huddle_record::{LastBids, PriceTable, Recording};
+use huddle_record::{DropOuts, LastBids, PriceTable, Recording};
 use itertools::{Itertools, izip};
 use rustc_hash::FxHashMap;
 use serde::Serialize;
+
+use crate::views::chart::disruptions;
 
 /// An announced bid.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
@@ -31,16 +34,22 @@ pub struct Reassignment {
     pub to: Option<String>,
 }
 
-/// At which bid or price a node has given up on a request node.
+/// At which bid or price a node has given up on a request node, or stood when the run ended.
 #[derive(Clone, Copy)]
 pub struct DropOut {
     pub amount: f64,
     words: &'static str,
+    /// Whether the node is gone, and the others still reckon with its bid.
+    pub is_unnoticed: bool,
 }
 
 impl fmt::Display for DropOut {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(formatter, "{} {}", self.words, decimal(self.amount, 6))
+        write!(formatter, "{} {}", self.words, decimal(self.amount, 6))?;
+        if self.is_unnoticed {
+            formatter.write_str("; it is gone, but nobody has noticed, so its bid still counts")?;
+        }
+        Ok(())
     }
 }
 
@@ -48,44 +57,44 @@ impl fmt::Display for DropOut {
 pub struct Auctions<'a> {
     prices: Option<&'a PriceTable>,
     has_standing_bids: bool,
+    /// Whether the run was stopped while losers could still bid.
+    is_open: bool,
     /// By the position of a request node, and the name of a bidder; in time order.
     bids: FxHashMap<(RequestId, &'a str), Vec<Bid>>,
-    /// By the names of both, where a standing bid has stopped.
-    last_bids: FxHashMap<(&'a str, &'a str), f64>,
-    /// By the names of both, the last row of prices in which the node holds the request node.
-    last_held: FxHashMap<(&'a str, &'a str), usize>,
+    /// By the names of both, the last standing bid of a node, or else the price that has beaten it.
+    /// `None` if neither was recorded.
+    last_amounts: Option<FxHashMap<(&'a str, &'a str), f64>>,
+    /// The container nodes that are down at the end.
+    gone: BTreeSet<&'a str>,
 }
 
 impl<'a> Auctions<'a> {
     pub fn of(recording: &'a Recording) -> Self {
-        let standing = recording.sections.get::<LastBids>();
-        let mut auctions = Self {
-            prices: recording.sections.get::<PriceTable>(),
-            has_standing_bids: standing.is_some(),
-            bids: FxHashMap::default(),
-            last_bids: FxHashMap::default(),
-            last_held: FxHashMap::default(),
-        };
+        let mut bids: FxHashMap<_, Vec<Bid>> = FxHashMap::default();
         for bid in recording.bids.iter().flat_map(|record| &record.bids) {
-            let own = auctions.bids.entry((RequestId(bid.request), &bid.bidder));
+            let own = bids.entry((RequestId(bid.request), bid.bidder.as_str()));
             own.or_default().push(Bid {
                 at_ms: crate::milliseconds(bid.at),
                 credits: bid.credits,
             });
         }
-        for last in standing.iter().flat_map(|bids| &bids.0) {
-            auctions
-                .last_bids
-                .insert((&last.request, &last.node), last.bid);
+        let standing = recording.sections.get::<LastBids>().map(|rows| {
+            let rows = rows.0.iter();
+            rows.map(|it| ((&*it.request, &*it.node), it.bid)).collect()
+        });
+        let beaten = recording.sections.get::<DropOuts>().map(|rows| {
+            let rows = rows.0.iter();
+            rows.map(|it| ((&*it.request, &*it.node), it.price))
+                .collect()
+        });
+        Self {
+            prices: recording.sections.get::<PriceTable>(),
+            has_standing_bids: standing.is_some(),
+            is_open: recording.summary.is_bidding_open(),
+            bids,
+            last_amounts: standing.or(beaten),
+            gone: disruptions::stopped(&recording.summary.disruptions),
         }
-        for (request, rows) in auctions.prices.iter().flat_map(|table| &table.requests) {
-            for (position, row) in rows.iter().enumerate() {
-                if let Some(holder) = &row.holder {
-                    auctions.last_held.insert((request, holder), position);
-                }
-            }
-        }
-        auctions
     }
 
     /// The recorded bids of a container node on a request node, in time order.
@@ -102,40 +111,46 @@ impl<'a> Auctions<'a> {
         let announced = self.bids.keys();
         let announced =
             announced.filter_map(|(request, node)| Some((*names.get(request.index())?, *node)));
-        let priced = self.last_bids.keys().chain(self.last_held.keys());
+        let priced = self.last_amounts.iter().flat_map(FxHashMap::keys);
         announced.chain(priced.copied())
     }
 
     /// Where a node that does not hold a request node has given up on it; `None` without prices.
-    pub fn drop_out(&self, request: RequestId, name: &str, node: &str) -> Option<DropOut> {
-        let at = |words, amount| Some(DropOut { amount, words });
-        if self.has_standing_bids {
-            return at("stopped at a bid of", *self.last_bids.get(&(name, node))?);
-        }
-        let prices = self.prices?;
-        let rows = prices.requests.get(name)?;
-        let last_price = prices.final_price(name)?;
-        let after_holding = self.last_held.get(&(name, node)).map(|row| row + 1);
-        // A bid that is outdated when it is made has no row among the prices.
-        let mut bids = self.bids.get(&(request, node)).into_iter().flatten();
-        let last_bid = bids.rfind(|bid| bid.credits.is_some());
-        let at_last_bid = last_bid.and_then(|bid| {
-            let later = rows.partition_point(|row| row.at_ms <= bid.at_ms);
-            later.checked_sub(1)
-        });
-        let Some(from) = after_holding.max(at_last_bid) else {
-            return at(
-                "never had the highest bid, and the bidding ended at",
-                last_price,
-            );
+    pub fn drop_out(&self, request: &str, node: &str) -> Option<DropOut> {
+        let amounts = self.last_amounts.as_ref();
+        let own = amounts.and_then(|it| it.get(&(request, node)).copied());
+        // Each has its words for an auction that is over, and for one that is not.
+        let at = |[over, open]: [&'static str; 2], amount| {
+            Some(DropOut {
+                amount,
+                words: if self.is_open { open } else { over },
+                is_unnoticed: own.is_some() && self.gone.contains(node),
+            })
         };
-        let next = rows[from..].iter().find(|row| row.holder.is_some());
-        let price = next.or(rows.last())?.price?;
-        if price > last_price {
-            // That price was cut later, or had a subsidy that the last one has not.
-            return at("dropped out, and stayed out at a price of", last_price);
+        if self.has_standing_bids {
+            let words = ["stopped at a bid of", "when the run ended, it had bid"];
+            return at(words, own?);
         }
-        at("dropped out at a price of", price)
+        let last = self.prices?.requests.get(request)?.last()?;
+        let last_price = last.price?;
+        let words = match own {
+            Some(price) if price <= last_price => {
+                let words = ["dropped out at a price of", "was last outbid at a price of"];
+                return at(words, price);
+            }
+            // That price was cut later, or had a subsidy that the last one has not.
+            Some(_) => [
+                "dropped out, and stayed out at a price of",
+                "was outbid, and the run ended at a price of",
+            ],
+            None if last.holder.as_deref() == Some(node) => ["has made the last bid, of"; 2],
+            None if amounts.is_none() => ["the bidding ended at", "the run ended at a price of"],
+            None => [
+                "never had the highest bid, and the bidding ended at",
+                "had not yet had the highest bid, and the run ended at a price of",
+            ],
+        };
+        at(words, last_price)
     }
 }
 

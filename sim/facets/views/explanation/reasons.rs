@@ -78,8 +78,8 @@ pub fn of_recording(recording: &Recording) -> Reasons {
     }
 
     let max_losers = MIN_RIVALS.max(MAX_PAIRS / names.len().max(1));
-    for (position, &name) in names.iter().enumerate() {
-        let drop_out = |node: &str| auctions.drop_out(RequestId::at(position), name, node);
+    for &name in &names {
+        let drop_out = |node: &str| auctions.drop_out(name, node);
         let own = reasons.entry(name.to_owned()).or_default();
         for (node, why) in own.iter_mut() {
             *why = with_drop_out(drop_out(node), Some(std::mem::take(why)));

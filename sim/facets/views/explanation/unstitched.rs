@@ -65,7 +65,7 @@ impl<'a> Unstitched<'a> {
             Some("the raw transport did not make up for lost messages, faults or changes")
         } else if is_converged {
             at_limit.then_some("the search ended at a limit")
-        } else if request.agreement == Some(1.0) {
+        } else if request.agreement.is_none_or(|share| share == 1.0) {
             Some("the run was cut short")
         } else {
             Some("the nodes had not agreed when the run ended")
@@ -134,6 +134,14 @@ impl<'a> Unstitched<'a> {
         if is_optional && !has_reserve && counts_credits && !bidders.iter().any(gains) {
             return format!("{} could hold it, but not at a gain", nodes(&bidders));
         }
+        // A robot bids on a task whether or not it can get there.
+        let bidders = match problem.routes {
+            Some(_) => match self.able_alone(&bidders, request) {
+                Ok(able) => able,
+                Err(why) => return why,
+            },
+            None => bidders,
+        };
         if let Some(cause) = self.proven_cause(request) {
             let others = cause.group.iter().copied().filter(|it| *it != request);
             let tie = match cause.group.len() {

@@ -107,7 +107,8 @@ function bidRow(bid, time, label) {
     cell.append(element("div", why, "why muted small"));
   }
   // In an auction with prices, the reason begins with the one at which it dropped out.
-  const withdrawal = why && RUN.prices ? "out" : "withdrawn";
+  const withdrawal =
+    why && RUN.prices && !RUN.is_bidding_open ? "out" : "withdrawn";
   return [
     element("td", held ? "●" : "", "mark"),
     cell,

@@ -48,7 +48,7 @@ pub use file::ReadError;
 pub use folder::RunFolder;
 pub use manifest::{Manifest, Ownership};
 pub use paths::{LinkLoadSummary, PathChangeRecord, PathSummary, write_paths};
-pub use prices::{LastBid, LastBids, PriceRow, PriceSummary, PriceTable};
+pub use prices::{DropOut, DropOuts, LastBid, LastBids, PriceRow, PriceSummary, PriceTable};
 pub use recording::*;
 pub use routes::RouteChangeRecord;
 pub use sections::SummarySections;

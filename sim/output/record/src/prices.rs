@@ -1,6 +1,7 @@
 //! What a run has recorded of its market. One facet writes and reads it, and others may show it.
 
 use huddle_problem::model::Expression;
+use huddle_problem::outcome::Verdict;
 use indexmap::IndexMap;
 use serde::{Deserialize, Serialize};
 
@@ -14,6 +15,12 @@ pub struct PriceSummary {
 }
 
 impl Summary {
+    /// Whether nodes may still have been bidding when the run ended.
+    pub fn is_bidding_open(&self) -> bool {
+        let open = [Verdict::Exhausted, Verdict::Oscillating].map(Verdict::name);
+        self.partial || open.contains(&self.verdict.as_str())
+    }
+
     /// The formula by which nodes have bid, if not by their credits.
     pub fn bid_formula(&self) -> Option<Expression> {
         #[derive(Deserialize)]
@@ -70,4 +77,20 @@ pub struct LastBid {
     pub time_ms: f64,
     /// Whether the node holds the request node in the end.
     pub holds: bool,
+}
+
+/// `drop_outs.csv` as it was read back. A recording has this section if its nodes have recorded
+/// prices that are no standing bids.
+#[derive(Clone, Debug, Default)]
+pub struct DropOuts(pub Vec<DropOut>);
+
+/// Where one node has left the bidding on one request node.
+#[derive(Clone, Debug, Deserialize)]
+pub struct DropOut {
+    /// The name of the request node.
+    pub request: String,
+    /// The name of the bidder.
+    pub node: String,
+    /// The price that has beaten its last bid, in credits.
+    pub price: f64,
 }
