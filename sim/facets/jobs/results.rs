@@ -423,10 +423,11 @@ fn unplaced(workload: &Workload, outcome: &JobsOutcome) -> Vec<Unplaced> {
     let mut kinds: IndexMap<(u32, String), Unplaced> = IndexMap::new();
     // Thousands of jobs share one reason, which is put into words once.
     let mut texts = std::collections::HashMap::new();
-    for (number, JobRecord { job, .. }) in outcome.jobs.iter().enumerate() {
+    for (number, record) in outcome.jobs.iter().enumerate() {
         let Some(refusal) = outcome.refusal(number) else {
             continue;
         };
+        let job = &record.job;
         let name = &workload.kinds[job.kind as usize].name;
         let why: &String = texts
             .entry(std::ptr::from_ref(refusal))
@@ -435,11 +436,13 @@ fn unplaced(workload: &Workload, outcome: &JobsOutcome) -> Vec<Unplaced> {
             kind: name.to_string(),
             jobs: 0,
             why: why.clone(),
+            example_at_ms: None,
         };
-        kinds
-            .entry((job.kind, why.clone()))
-            .or_insert_with(first)
-            .jobs += 1;
+        let alike = kinds.entry((job.kind, why.clone())).or_insert_with(first);
+        alike.jobs += 1;
+        if record.state == JobState::NoCapacity && refusal.at != record.ended {
+            alike.example_at_ms = refusal.at.map(crate::milliseconds);
+        }
     }
     kinds
         .into_values()

@@ -65,13 +65,18 @@ pub fn add(rows: &mut Rows, summary: &JobsSummary, role: JobRole) {
             ],
         ),
     );
-    let unplaced = summary.unplaced.iter().map(|Unplaced { kind, jobs, why }| {
-        only_if(*jobs != 1, count(*jobs) + " × ") + &printable(&format!("{kind}: {why}"))
+    let unplaced = summary.unplaced.iter().map(|alike| {
+        let Unplaced {
+            kind, jobs, why, ..
+        } = alike;
+        let at = alike.example_at_ms.map(milliseconds);
+        let at = at.map_or_else(String::new, |at| format!(", for example at {at}"));
+        only_if(*jobs != 1, count(*jobs) + " × ") + &printable(&format!("{kind}{at}: {why}"))
     });
     rows.add(
         "unplaced",
         at_most(MAX_KINDS, unplaced, |_| {
-            "and other kinds: see `why` in jobs.csv".into()
+            "and others: see `why` in jobs.csv".into()
         }),
     );
     if has_jobs {

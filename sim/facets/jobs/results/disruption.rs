@@ -309,6 +309,7 @@ fn unplaced(
                 kind: workload(plan).kinds[kind].name.to_string(),
                 jobs,
                 why,
+                example_at_ms: None,
             }
         },
     );

@@ -111,7 +111,9 @@ pub fn explain(
             .jobs()
             .own_refusals
             .get(&(job as u32))
-            .map(Arc::as_ref);
+            .map(Arc::as_ref)
+            // What was wrong with the nodes is told below, with more detail.
+            .filter(|reason| reason.held.is_some());
         let refusal = refusal_of(&outcome.run, outcome.jobs(), job);
         let terms = Terms::of(outcome, job);
         let deadline = deadline(&outcome.run, outcome.jobs(), job);
@@ -347,7 +349,7 @@ impl Screen<'_> {
             paths.extend(needs.map(|edge| format!("  {} needs a path\n", printable(&edge))));
         }
         let paths = at_most(MAX_TASKS, paths.into_iter(), |_| "  ...\n".to_owned()).concat();
-        let whom = if kind.needs_links() {
+        let whom = if kind.needs_links() || refusal.is_some_and(|it| it.at == record.ended) {
             "it"
         } else {
             "jobs of this kind"

@@ -12,7 +12,7 @@ use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome, Reserv
 use huddle_problem::workload::refusal::{Nodes, Refusal};
 use huddle_problem::workload::{FreeCapacity, JobRef, Scorer, Shape};
 use huddle_search::placement::best_of_all;
-use itertools::Itertools;
+use itertools::{Itertools, chain};
 
 use huddle_problem::faults::{NodeStep, Step};
 
@@ -99,6 +99,12 @@ pub fn refusals(run: &Run, outcome: &JobsOutcome, is_complete: bool) -> Vec<Opti
     } else {
         outcome.all_reservations()
     };
+    let unheard = unheard(run);
+    let but = |causes: &[&str]| {
+        let ruled_out = ["ruled out by conditions"];
+        let causes = chain!(causes.iter().copied(), unheard, ruled_out);
+        format!("with capacity, but {}", alternatives(causes))
+    };
     let refusal = |(kind, has_no_place): (usize, bool)| {
         let refusal =
             has_no_place.then(|| Refusal::new(workload, &scorer, kind, &nodes, &tallies[kind]))?;
@@ -115,14 +121,7 @@ pub fn refusals(run: &Run, outcome: &JobsOutcome, is_complete: bool) -> Vec<Opti
             .filter(|_| !waits[kind] && may_have_gained(kind))
         {
             let refusal = refusal_at(run, outcome, &reservations, kind, *at);
-            refusal.with_open_nodes(if run.protocol.has_servers() {
-                "with capacity when the last was refused, which the scheduler may have \
-                 assigned already"
-            } else if run.protocol.deadline.is_some() {
-                "with capacity when the last was refused (perhaps late, or out of reach)"
-            } else {
-                "with capacity when the last was refused (perhaps out of reach)"
-            })
+            refusal.with_open_nodes(&open_at_refusal(run, unheard))
         } else if !waits[kind] && !found_no_capacity[kind] && is_complete {
             refusal.with_open_nodes(
                 "with capacity at the end of the run, but nobody looks after these jobs any \
@@ -135,8 +134,7 @@ pub fn refusals(run: &Run, outcome: &JobsOutcome, is_complete: bool) -> Vec<Opti
         } else if is_late || !is_complete {
             refusal.with_open_nodes("with capacity at the end of the run")
         } else if run.protocol.deadline.is_some() {
-            refusal
-                .with_open_nodes("with capacity, but late, out of reach or ruled out by conditions")
+            refusal.with_open_nodes(&but(&["late"]))
         } else if is_undecided(&scorer, kind, &nodes) {
             refusal.undecided()
         } else if workload.kinds[kind].demands.len() > 1 {
@@ -147,15 +145,54 @@ pub fn refusals(run: &Run, outcome: &JobsOutcome, is_complete: bool) -> Vec<Opti
                 "with capacity for a task, but no placement of all tasks was found in reach"
             })
         } else if outcome.awards.outbid > 0 && !waits[kind] {
-            refusal.with_open_nodes(
-                "with capacity, but not tried within `attempts`, out of reach or ruled out \
-                 by conditions",
-            )
+            refusal.with_open_nodes(&but(&["not tried within `attempts`"]))
+        } else if workload.kinds[kind].at_most_once {
+            refusal.with_open_nodes(&but(&["without a quorum"]))
         } else {
-            refusal
+            refusal.with_open_nodes(&but(&[]))
         })
     };
     has_no_place.into_iter().enumerate().map(refusal).collect()
+}
+
+/// Why a node may never have heard of a job; `None` if all hear of each.
+pub fn unheard(run: &Run) -> Option<&'static str> {
+    let container = &run.plan.instance.container;
+    let reaches_all = run.protocol.reach.is_some_and(|reach| {
+        let hops = container.by_hops(ContainerId::at(0), |_| true);
+        let hops = hops.map(|(_, hops)| hops as usize).collect_vec();
+        // No two nodes are further apart than by way of the first one.
+        let diameter = hops.last().map_or(0, |far| (2 * far).min(hops.len() - 1));
+        hops.len() == container.len() && diameter <= reach.hops.into()
+    });
+    if !reaches_all {
+        return Some("out of reach");
+    }
+    run.plan
+        .has_faults()
+        .then_some("unheard because of a fault")
+}
+
+/// Words for the nodes that had capacity when a job was refused.
+pub fn open_at_refusal(run: &Run, unheard: Option<&str>) -> String {
+    if run.protocol.has_servers() {
+        return "with capacity at the refusal, which the scheduler may have assigned already"
+            .to_owned();
+    }
+    let late = run.protocol.deadline.map(|_| "late");
+    let causes = chain!(late, unheard, ["still taken during the auction"]);
+    format!(
+        "with capacity at the refusal (perhaps {})",
+        alternatives(causes)
+    )
+}
+
+/// `a, b or c`.
+fn alternatives<'a>(causes: impl Iterator<Item = &'a str>) -> String {
+    match causes.collect_vec()[..] {
+        [ref first @ .., last] if !first.is_empty() => format!("{} or {last}", first.join(", ")),
+        ref only => only.concat(),
+    }
 }
 
 /// When the last job of a kind was refused, for the `most_kinds` kinds with the most refusals.

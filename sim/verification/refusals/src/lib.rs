@@ -7,6 +7,7 @@
 //! | `links` | which link was full, for a job with paths |
 //! | `losses` | the jobs that a lost message has stranded |
 //! | `moment` | the container just before one job was placed or refused, and all bids on it |
+//! | `refused` | what was wrong with each node, for each refused job of a small run |
 #![forbid(unsafe_code)]
 
 mod bottleneck;
@@ -14,6 +15,7 @@ mod kinds;
 mod links;
 mod losses;
 mod moment;
+mod refused;
 
 use std::sync::Arc;
 
@@ -35,6 +37,7 @@ pub fn explain(run: &Run, outcome: &mut JobsOutcome, is_complete: bool) {
     if !run.protocol.is_oracle {
         outcome.refusals = kinds::refusals(run, outcome, is_complete);
     }
+    refused::explain(run, outcome);
     links::explain_links(run, outcome);
     explain_own_fates(outcome);
     let has_crashes = run.faults().is_some_and(|it| !it.steps().is_empty());

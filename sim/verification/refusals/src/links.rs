@@ -286,12 +286,21 @@ impl<'a> View<'a> {
             &self.is_up,
             &self.links,
         );
-        let Err(grc::Failure::FullLink(edge, link)) = found else {
+        let Err(grc::Failure::FullLink(edge, left)) = found else {
             return None;
         };
-        let (resource, lack) = self.lack(&link, &kind.request.edges[edge].demand)?;
+        // What the job's earlier edges have taken was never reserved, so it is part of what it needs.
+        let link = self.links.iter().find(|link| link.id == left.id)?;
+        let own = |resource: usize| link.free_of(resource) - left.free_of(resource);
+        let demand = kind.request.edges[edge].demand.iter().enumerate();
+        let load: Demand = demand.map(|(at, amount)| amount + own(at)).collect();
+        let (resource, lack) = self.lack(link, &load)?;
+        let earlier = match own(shortage(link, &load)?.1) {
+            0 => String::new(),
+            amount => format!(", of which {} for other edges of the job", in_units(amount)),
+        };
         Some(format!(
-            "insufficient {resource} on the ten shortest paths of {}: {lack}",
+            "insufficient {resource} on the ten shortest paths of {}: {lack}{earlier}",
             edge_name(kind, edge)
         ))
     }
@@ -344,12 +353,11 @@ impl<'a> View<'a> {
     /// The resource of which a link lacks most for a load, and the lack in words.
     fn lack(&self, link: &LinkOffer, load: &Demand) -> Option<(&str, String)> {
         let (_, resource) = shortage(link, load)?;
-        let amount = |millionths: u64| decimal(millionths as f64 / WHOLE as f64, 6);
         let words = format!(
             "the link {} has {} free, but would need {}",
             self.container.link_name(link.id),
-            amount(link.free[resource]),
-            amount(load[resource])
+            in_units(link.free[resource]),
+            in_units(load[resource])
         );
         Some((&self.container.link_resources()[resource], words))
     }
@@ -360,6 +368,10 @@ fn shortage(link: &LinkOffer, load: &Demand) -> Option<(u64, usize)> {
     let lacks = load.iter().zip(&link.free);
     let lacks = lacks.map(|(needed, free)| needed.saturating_sub(*free));
     lacks.zip(0..).filter(|(lack, _)| *lack > 0).max()
+}
+
+fn in_units(millionths: u64) -> String {
+    decimal(millionths as f64 / WHOLE as f64, 6)
 }
 
 fn edge_name(kind: &Kind, edge: usize) -> String {

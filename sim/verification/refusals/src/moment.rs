@@ -242,6 +242,20 @@ impl<'a> Moment<'a> {
         )
     }
 
+    /// What was wrong with each node for the job. `scorer` is for the container of this moment.
+    pub fn refusal(&self, scorer: &Scorer) -> Refusal {
+        let kind = self.record.job.kind as usize;
+        let nodes = Nodes {
+            at: self.at,
+            container: &self.problem.container,
+            before: &self.run.plan.instance.container,
+            free_capacities: &self.free_capacities,
+            is_up: &|node| !self.down.contains(&node),
+        };
+        let tally = scorer.affinities().tally(kind, &self.tasks);
+        Refusal::new(self.workload, scorer, kind, &nodes, &tally)
+    }
+
     /// The bids on a job of one task. `scorer` is for the container of this moment.
     pub fn bids(&self, scorer: &Scorer) -> Bids {
         let Self {
@@ -305,13 +319,6 @@ impl<'a> Moment<'a> {
                 .add_preferences(kind, &view, is_up, &mut bids);
         }
         bids.order_by_key(|(node, credits)| (Reverse(*credits), *node));
-        let nodes = Nodes {
-            at: self.at,
-            container,
-            before: &run.plan.instance.container,
-            free_capacities,
-            is_up: &is_up,
-        };
         let has_no_node = self.record.places.is_empty() && feasible + unwilling == 0;
         let asks_all = run.protocol.reach.is_none() && !run.plan.has_faults();
         Bids {
@@ -320,7 +327,7 @@ impl<'a> Moment<'a> {
             out_of_reach,
             unwilling,
             is_reach_known: reached.is_some() || asks_all,
-            refusal: has_no_node.then(|| Refusal::new(workload, scorer, kind, &nodes, &tally)),
+            refusal: has_no_node.then(|| self.refusal(scorer)),
         }
     }
 }

@@ -79,4 +79,7 @@ pub struct Unplaced {
     pub jobs: u64,
     /// What was wrong with the nodes, for the first of these jobs.
     pub why: String,
+    /// If these jobs were refused at several moments, the one that `why` describes, in milliseconds.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub example_at_ms: Option<f64>,
 }
