@@ -1101,12 +1101,13 @@ fn costs_are_compared_in_all_runs_and_a_ratio_is_that_of_the_means_in_the_table(
     assert_eq!(bytes["compared"], 12);
     let ratio = mean(1, "bytes").unwrap() / mean(0, "bytes").unwrap();
     assert!((bytes["ratio"]["value"].as_f64().unwrap() - ratio).abs() < 1e-9);
-    let sentence = study["conclusions"][0].as_str().unwrap();
+    let sentences = study["conclusions"].as_array().unwrap().iter();
+    let sentences: Vec<_> = sentences.map(|it| it.as_str().unwrap()).collect();
+    let has_ratio = |it: &&str| it.contains(": bytes ") && it.ends_with("] times lower");
     assert!(
-        sentence.starts_with("cbba instead of coalition: valid in ")
-            && sentence.contains(", bytes ")
-            && sentence.contains("] times lower"),
-        "{sentence}"
+        sentences[0].starts_with("cbba instead of coalition: valid in ")
+            && sentences.iter().any(has_ratio),
+        "{sentences:?}"
     );
     assert_eq!(study["variants"][1]["metrics"]["welfare"]["runs"], 12);
     assert!(study["headline"].as_str().unwrap().starts_with("valid: "));

@@ -279,7 +279,7 @@ fn the_sentences_of_a_sweep_name_every_significant_loss_of_a_value_that_they_pra
     let sentences = sentences.filter_map(|it| it.as_str()?.strip_prefix("range 800 instead of 50"));
     let said = sentences.collect::<String>();
     assert!(
-        said.contains("times lower") && said.contains("; but with "),
+        said.contains("times lower") && said.contains("times higher"),
         "{said}"
     );
     let contrasts = study["contrasts"].as_array().unwrap().iter();

@@ -1,5 +1,6 @@
 //! The metrics of jobs.
 
+use huddle_problem::metric::Aspect::Service;
 use huddle_problem::metric::Better::{Less, More, Neither};
 use huddle_problem::metric::Unit::{Bytes, Count, Milliseconds, Number, Share};
 use huddle_problem::metric::{Group, Names, Section, main, metric};
@@ -112,7 +113,7 @@ const GROUPS: &[Group] = &[
                 Milliseconds,
                 Less,
                 "the median",
-            )
+            ).measures(Service)
             .or_none(NO_JOB),
             main(
                 "p99",
@@ -284,7 +285,7 @@ const GROUPS: &[Group] = &[
                 More,
                 "the share of the jobs after the warm-up that have finished or still run, if their \
                  edges have demands",
-            ),
+            ).measures(Service),
             main(
                 "revenue_to_cost_ratio",
                 "revenue-to-cost ratio",
@@ -310,7 +311,7 @@ const GROUPS: &[Group] = &[
                 Less,
                 "refused jobs as a share of all; with a warm-up, of those that start or are refused \
                  between it and the last arrival",
-            )
+            ).measures(Service)
             .computed(refused_share),
             main(
                 "abandoned_share",
@@ -319,7 +320,7 @@ const GROUPS: &[Group] = &[
                 Less,
                 "abandoned jobs as a share of all that arrive after the warm-up, if jobs have a \
                  `patience`",
-            )
+            ).measures(Service)
             .computed(abandoned_share),
             main(
                 "messages_per_job",

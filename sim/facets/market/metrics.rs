@@ -1,5 +1,6 @@
 //! The metrics of payments.
 
+use huddle_problem::metric::Aspect::Service;
 use huddle_problem::metric::Better::{Less, More, Neither};
 use huddle_problem::metric::Unit::Credits;
 use huddle_problem::metric::{Group, Names, Section, main, metric};
@@ -28,7 +29,7 @@ const GROUPS: &[Group] = &[
                 Credits,
                 Neither,
                 "the sum of all payments; the spending on a purchase is negative",
-            )
+            ).measures(Service)
             .or_none(NO_PAYMENTS),
             metric(
                 "revenue_gap",

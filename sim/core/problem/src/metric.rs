@@ -138,6 +138,8 @@ pub enum Aspect {
     Quality,
     /// What it takes to carry the work out, as opposed to agreeing on it.
     Effort,
+    /// How well jobs are served, or what an auction raises.
+    Service,
     /// Anything else, such as traffic.
     Other,
 }

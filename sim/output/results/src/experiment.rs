@@ -38,9 +38,9 @@ mod table;
 mod tests;
 
 pub use candidates::{CandidateSummary, CandidatesSummary};
-pub use conclusion::{change, effect_size};
+pub use conclusion::{change, effect_size, rank_of};
 pub use contender::Contender;
-pub use contrast::{Contrast, MetricContrast};
+pub use contrast::{Contrast, MetricContrast, paired_tests};
 pub use design::Design;
 pub use error::{ContenderError, LevelsError, StudyError};
 pub use factor::{Factor, Levels};

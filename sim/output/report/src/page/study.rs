@@ -9,9 +9,9 @@ use std::path::Path;
 use std::{fs, io};
 
 use huddle_facets::Facets;
-use huddle_problem::metric::{Aspect, Unit};
+use huddle_problem::metric::Unit;
 use huddle_problem::model::order::OrderSlice;
-use huddle_results::experiment::{StoredStudy, StudySummary, VariantSummary, read_text};
+use huddle_results::experiment::{StoredStudy, StudySummary, VariantSummary, rank_of, read_text};
 use itertools::Itertools;
 use serde::Serialize;
 use serde_json::{Value as Json, json};
@@ -100,12 +100,8 @@ pub fn html(folder: &Path, links: Links<'_>) -> io::Result<String> {
     let mut study = StoredStudy::read(folder, Facets::default(), MAX_RUNS)?;
     // The last columns of a wide table are out of sight, so the outcome comes before the costs.
     let metrics = study.summary.facets.metrics();
-    study.summary.main_metrics.order_by_key(|key| {
-        metrics.find(key).is_none_or(|metric| {
-            let is_outcome = matches!(metric.aspect, Aspect::Completion | Aspect::Quality);
-            !is_outcome && metric.unit != Unit::Boolean
-        })
-    });
+    let rank = |key: &String| metrics.find(key).map(|metric| rank_of(key, metric));
+    study.summary.main_metrics.order_by_key(rank);
     let summary = &study.summary;
     let table = summary.means_table(true);
     let notes = summary

@@ -10,16 +10,19 @@
 //! - It is claimed only if both variants have the metric in the same runs. Its numbers are then
 //!   those of the table and the chart, and free of survivorship bias.
 //! - Nothing is claimed of the welfare per second if the total moves the other way.
-//! - A sentence first says whether the two fail equally often, then how much they do and how
-//!   well, then what that takes, and last what it costs to agree. A title prefers them in this order.
-//! - If the order of two values depends on another field, a sentence gives both directions.
-//! - What is said in favour of a value at one setting comes with its losses at the others.
+//! - Sentences first say whether the two fail equally often, then how much they do and how well,
+//!   then what that takes, and last what it costs to agree. A title prefers them in this order.
+//! - A sentence is about one metric. If the order of two values in it depends on another field, it
+//!   gives both directions.
+//! - What is said in favour of a value comes with its most important loss, and the names of the
+//!   others.
+
+mod sentences;
 
 use huddle_facets::best_known;
 use huddle_problem::metric::{Aspect, Better, Catalogue, Metric, Unit};
-use huddle_problem::model::order::{OrderItems, OrderSlice};
+use huddle_problem::model::order::OrderItems;
 use huddle_problem::wording::{count, counted, decimal, list};
-use indexmap::IndexMap;
 use itertools::{Itertools, chain};
 
 use super::contrast::{Contrast, MetricContrast, SCENARIO};
@@ -27,10 +30,8 @@ use super::results::StudySummary;
 use super::statistics::{Difference, Estimate, Ratio, Test};
 use super::{CONTENDER, TRAFFIC};
 
-const MAX_SENTENCES: usize = 6;
-
-/// The most metrics in a sentence, besides the success rate.
-const MAX_CLAUSES: usize = 3;
+/// The [rank](rank_of) of the metrics that say what it costs to agree.
+const COST_OF_AGREEING: u8 = 3;
 
 /// The ways in which a run of a request can succeed, the most basic first. A run that fails in
 /// one of them often fails in the later ones, so a sentence names only one.
@@ -78,14 +79,16 @@ impl Effect<'_> {
         }
     }
 
-    /// 0 for the outcome, 1 for the effort of carrying it out, and 2 for the cost of agreeing.
+    /// That of its metric. A time that only one of the two needs at all is no news.
     fn rank(&self) -> u8 {
-        match self.metric.aspect {
-            Aspect::Completion | Aspect::Quality => 0,
-            Aspect::Other if SUCCESS_RATES.contains(&self.key) => 0,
-            Aspect::Effort => 1,
-            Aspect::Other => 2,
+        let MetricContrast { from, to, .. } = *self.test;
+        if is_overhead(self.key, self.metric)
+            && (from == 0.0 || to == 0.0)
+            && self.metric.aspect == Aspect::Service
+        {
+            return COST_OF_AGREEING;
         }
+        rank_of(self.key, self.metric)
     }
 
     fn size(&self) -> f64 {
@@ -151,17 +154,36 @@ impl Effect<'_> {
 pub fn effect_size(key: &str, metric: &Metric, one: f64, other: f64) -> f64 {
     let smaller = one.abs().min(other.abs());
     let distance = (other - one).abs();
-    // A central scheduler needs neither messages nor time. That is known beforehand, and must not
-    // displace everything else as an infinite ratio. To lose no jobs is news.
-    let is_overhead = matches!(metric.unit, Unit::Milliseconds | Unit::Seconds)
-        || key.contains("messages")
-        || key.starts_with("kbit_per_s")
-        || key == "channel_busy"
-        || TRAFFIC.contains(&key);
-    if distance == 0.0 || (smaller == 0.0 && is_overhead) {
+    if distance == 0.0 || (smaller == 0.0 && is_overhead(key, metric)) {
         1.0
     } else {
         1.0 + distance / smaller
+    }
+}
+
+/// A central scheduler needs neither messages nor time. That is known beforehand, and must not
+/// displace everything else as an infinite ratio. To lose no jobs is news.
+fn is_overhead(key: &str, metric: &Metric) -> bool {
+    matches!(metric.unit, Unit::Milliseconds | Unit::Seconds) || is_traffic(key)
+}
+
+fn is_traffic(key: &str) -> bool {
+    key.contains("messages")
+        || key.starts_with("kbit_per_s")
+        || key == "channel_busy"
+        || TRAFFIC.contains(&key)
+}
+
+/// How early sentences, tables and charts show the metric with this key: 0 for the outcome and its
+/// prices, 1 for the other main results of its kind of work, 2 for details, and 3 for the cost of
+/// agreeing.
+pub fn rank_of(key: &str, metric: &Metric) -> u8 {
+    match metric.aspect {
+        Aspect::Completion | Aspect::Quality => 0,
+        Aspect::Other if SUCCESS_RATES.contains(&key) => 0,
+        Aspect::Effort | Aspect::Service => 1,
+        Aspect::Other if is_traffic(key) || key == "converged_at_ms" => COST_OF_AGREEING,
+        Aspect::Other => 2,
     }
 }
 
@@ -176,135 +198,10 @@ fn ranked<'a>(effects: impl Iterator<Item = Effect<'a>>) -> std::vec::IntoIter<E
     })
 }
 
-/// By how much the shares of converged or of valid runs differ, whichever is more.
-fn failure_gap(contrast: &Contrast) -> f64 {
-    ["converged", "valid"]
-        .iter()
-        .filter_map(|key| contrast.metrics.get(*key))
-        .map(|rate| (rate.to - rate.from).abs())
-        .fold(0.0, f64::max)
-}
-
-#[derive(Clone)]
-struct Sentence<'a> {
-    /// The best [rank](Effect::rank) of its established effects; the worst of all without one.
-    rank: u8,
-    /// The size of its largest established effect; 0 without one.
-    size: f64,
-    text: String,
-    /// The established effects that it names.
-    told: Vec<Effect<'a>>,
-}
-
 impl StudySummary {
-    /// What the tests have shown, the largest effect first.
-    pub(super) fn conclude(&self) -> Vec<String> {
-        let size = |group: &[Sentence]| group.first().map_or(0.0, |it| it.size);
-        let groups = self
-            .groups()
-            .map(|group| self.sentences(group))
-            .ordered_by(|one, other| size(other).total_cmp(&size(one)))
-            .collect_vec();
-        let all = groups.iter().map(Vec::len).sum::<usize>();
-        let most = MAX_SENTENCES - usize::from(all > MAX_SENTENCES);
-        // The sentences about two values stay together, since one may qualify the other.
-        let mut sentences = Vec::new();
-        for group in groups {
-            if sentences.len() + group.len() > most {
-                break;
-            }
-            sentences.extend(group.into_iter().map(|sentence| sentence.text));
-        }
-        if sentences.len() < all {
-            let more = all - sentences.len();
-            sentences.push(format!(
-                "{more} more comparisons are in {}",
-                Self::FILE_NAME
-            ));
-        }
-        sentences
-    }
-
     /// For each two values of a field, their contrasts at all combinations of the other fields.
     fn groups(&self) -> impl Iterator<Item = &[Contrast]> {
         self.contrasts.chunk_by(is_same_pair)
-    }
-
-    /// The sentences about two values of a field, given their contrast at each combination of the
-    /// other fields: one about the combination at which their failures differ most, or else with
-    /// the largest effect among the best ranked, and one if the order of the two values reverses.
-    fn sentences<'a>(&'a self, group: &'a [Contrast]) -> Vec<Sentence<'a>> {
-        let reversals = self.reversals(group);
-        let reversed = reversals.iter().map(|[one, _]| one.key).collect_vec();
-        let reversal = reversals.first().map(|effects| {
-            let [one, other] = effects
-                .map(|effect| format!("{}{}", effect.magnitude(), self.setting(effect.contrast)));
-            let others = match &reversals[1..] {
-                [] => String::new(),
-                rest => {
-                    let labels = rest.iter().map(|[one, _]| one.label()).collect_vec();
-                    format!("; the order also reverses in {}", list(&labels))
-                }
-            };
-            Sentence {
-                rank: effects[0].rank(),
-                size: effects[0].size(),
-                told: reversals.as_flattened().to_vec(),
-                text: format!(
-                    "{}: {} {one}, but {other}{others}",
-                    self.subject(&group[0]),
-                    effects[0].label()
-                ),
-            }
-        });
-        // Without an established effect anywhere, a sentence must not pick a combination at which
-        // nothing differs at all.
-        let differs = |contrast| self.effects(contrast).any(|effect| effect.test.differs);
-        let candidates = group
-            .iter()
-            .ordered_by_key(|contrast| !differs(contrast))
-            .map(|contrast| (failure_gap(contrast), self.sentence(contrast, &reversed)))
-            .collect_vec();
-        let strongest = candidates
-            .iter()
-            .map(|(_, sentence)| sentence)
-            .min_by(|one, other| {
-                one.rank
-                    .cmp(&other.rank)
-                    .then(other.size.total_cmp(&one.size))
-            })
-            .filter(|sentence| reversal.is_none() || sentence.size > 0.0);
-        // Costs differ most clearly where nobody fails. That combination must not speak for those
-        // at which one of the two does.
-        let failing = candidates
-            .iter()
-            .filter(|(gap, _)| *gap > 0.0)
-            .min_by(|(gap, one), (other_gap, other)| {
-                other_gap
-                    .total_cmp(gap)
-                    .then(other.size.total_cmp(&one.size))
-            })
-            .map(|(_, sentence)| sentence);
-        let chosen = match (failing, strongest) {
-            // Failures that may be chance do not displace the only established effect.
-            (Some(failing), Some(strongest)) if failing.size == 0.0 && strongest.size > 0.0 => {
-                let first = Sentence {
-                    text: failing.text.clone(),
-                    told: Vec::new(),
-                    ..*strongest
-                };
-                vec![first, strongest.clone()]
-            }
-            _ => failing.or(strongest).into_iter().cloned().collect(),
-        };
-        let mut sentences = chain(chosen, reversal).collect_vec();
-        sentences.order_by(|one, other| other.size.total_cmp(&one.size));
-        let told = sentences.iter().flat_map(|it| it.told.clone());
-        let losses = self.untold_losses(group, &told.collect_vec());
-        if let Some(last) = sentences.last_mut() {
-            last.text.extend(losses);
-        }
-        sentences
     }
 
     /// The established effects at other settings that go against one of these, [`ranked`].
@@ -318,92 +215,6 @@ impl StudySummary {
         };
         let effects = group.iter().flat_map(|it| self.established_in(it));
         ranked(effects.filter(opposes)).collect()
-    }
-
-    /// What continues the sentences about a group if they say that one value does better, but not
-    /// where it does worse in another metric.
-    fn untold_losses<'a>(&'a self, group: &'a [Contrast], told: &[Effect<'a>]) -> Option<String> {
-        let direction = |effect: &Effect<'a>| (effect.key, effect.is_increase());
-        let losses = self
-            .opposing(group, told)
-            .into_iter()
-            .filter(|effect| !told.iter().map(direction).contains(&direction(effect)))
-            .unique_by(direction);
-        let mut by_setting: IndexMap<String, Vec<String>> = IndexMap::new();
-        for loss in losses {
-            let setting = self.setting(loss.contrast);
-            by_setting.entry(setting).or_default().push(loss.clause());
-        }
-        let parts = by_setting
-            .iter()
-            .map(|(setting, clauses)| format!("{setting}: {}", clauses.join(", ")));
-        let parts = parts.collect_vec();
-        (!parts.is_empty()).then(|| format!("; but{}", parts.join("; and")))
-    }
-
-    /// For each metric with established effects in both directions: the largest of them, and the
-    /// largest in the opposite direction.
-    fn reversals<'a>(&'a self, group: &'a [Contrast]) -> Vec<[Effect<'a>; 2]> {
-        let effects = group.iter().flat_map(|contrast| self.effects(contrast));
-        let established = ranked(effects.filter(Effect::is_established)).collect_vec();
-        established
-            .iter()
-            .unique_by(|effect| effect.key)
-            .filter_map(|largest| {
-                let opposite = established.iter().find(|effect| {
-                    effect.key == largest.key && effect.is_increase() != largest.is_increase()
-                })?;
-                Some([*largest, *opposite])
-            })
-            .collect()
-    }
-
-    /// The sentence about one contrast. It leaves the `reversed` metrics to another sentence.
-    fn sentence<'a>(&'a self, contrast: &'a Contrast, reversed: &[&str]) -> Sentence<'a> {
-        let success = self.success_rate(contrast);
-        let amounts = self
-            .established_amounts(contrast)
-            .filter(|effect| !reversed.contains(&effect.key))
-            .take(MAX_CLAUSES)
-            .collect_vec();
-        // Doing less saves everything else, so a reader must know of it even if it may be chance.
-        let shortfall = self
-            .possible_shortfall(contrast)
-            .filter(|_| !amounts.is_empty());
-        let claims = || chain!(&success, &shortfall, &amounts);
-        let mut parts = Vec::new();
-        if claims().next().is_some() {
-            parts.push(claims().map(Effect::clause).join(", "));
-        } else {
-            parts.push(self.no_difference(contrast).to_owned());
-        }
-        // Without this, silence about a metric would suggest that it does not differ.
-        if !claims().any(Effect::is_established) {
-            parts.extend(self.not_compared(contrast));
-        }
-        if self.effects(contrast).any(|it| it.is_contradicted()) {
-            parts.push(format!("{CONTRADICTION}, so neither is claimed"));
-        }
-        parts.extend(self.shared_failures(contrast, success));
-        if contrast.cut_pairs > 0 {
-            parts.push(format!(
-                "in {} of {}, at least one of the two stopped at a limit before it was done",
-                count(contrast.cut_pairs),
-                counted(contrast.pairs, "run")
-            ));
-        }
-        let established = || claims().filter(|effect| effect.is_established());
-        Sentence {
-            rank: established().map(Effect::rank).min().unwrap_or(u8::MAX),
-            size: established().map(Effect::size).fold(0.0, f64::max),
-            told: established().copied().collect(),
-            text: format!(
-                "{}{}: {}",
-                self.subject(contrast),
-                self.setting(contrast),
-                parts.join("; ")
-            ),
-        }
     }
 
     /// The main metrics of a contrast.
@@ -442,72 +253,6 @@ impl StudySummary {
         let differs = |rate: &Effect| rate.key != "optimal" && rate.test.from != rate.test.to;
         let established = rates.clone().find(Effect::is_established);
         established.or_else(|| rates.clone().find(differs))
-    }
-
-    /// A difference in the amount of work done that is not significant.
-    fn possible_shortfall<'a>(&'a self, contrast: &'a Contrast) -> Option<Effect<'a>> {
-        self.effects(contrast).find(|Effect { metric, test, .. }| {
-            let is_work = metric.aspect == Aspect::Completion && metric.unit != Unit::Boolean;
-            is_work && test.same_runs && test.from != test.to && !test.is_significant()
-        })
-    }
-
-    /// Says so if runs are invalid, and the success rate of the sentence does not show it.
-    fn shared_failures(&self, contrast: &Contrast, success: Option<Effect>) -> Option<String> {
-        let valid = contrast.metrics.get("valid")?;
-        let is_shown =
-            success.is_some_and(|rate| rate.test.from == valid.from && rate.test.to == valid.to);
-        if !is_shown && valid.from != valid.to {
-            // A sum would blame both for the failures of one.
-            let effect = self
-                .effects(contrast)
-                .find(|effect| effect.key == "valid")?;
-            return Some(effect.clause());
-        }
-        let runs = (2.0 - valid.from - valid.to) * valid.compared as f64;
-        (!is_shown && runs > 0.0).then(|| {
-            format!(
-                "{} of their {} runs end without a valid stitching",
-                count(runs.round() as u64),
-                count(2 * valid.compared)
-            )
-        })
-    }
-
-    fn no_difference(&self, contrast: &Contrast) -> &'static str {
-        let differing = || self.effects(contrast).filter(|effect| effect.test.differs);
-        if contrast.pairs == 0 {
-            "not compared, as there is no seed for which both have a result"
-        } else if differing().next().is_none() {
-            if contrast.metrics.values().any(|test| test.differs) {
-                "no difference in the main metrics"
-            } else if self.effects(contrast).any(|effect| !effect.test.same_runs) {
-                "no difference where both have a result"
-            } else {
-                "no difference"
-            }
-        } else if differing().all(|effect| effect.test.difference.estimate.runs == 1) {
-            "one run of each is too few to test"
-        } else if differing().any(|effect| !effect.test.same_runs || effect.is_contradicted()) {
-            "no difference established"
-        } else {
-            "no significant difference"
-        }
-    }
-
-    /// Names the metrics that the two variants have in different runs.
-    fn not_compared(&self, contrast: &Contrast) -> Option<String> {
-        let labels = self
-            .effects(contrast)
-            .filter(|effect| !effect.test.same_runs && effect.test.differs)
-            .map(|effect| format!("`{}`", effect.key))
-            .collect_vec();
-        (!labels.is_empty()).then(|| {
-            format!(
-                "not compared, as their means are over different runs: {}",
-                list(&labels)
-            )
-        })
     }
 
     /// A value with the name of its field, unless it speaks for itself.

@@ -246,19 +246,19 @@ fn runs_of<'r>(study: &Study, runs: &'r [Run], variant: u64) -> &'r [Run] {
     &runs[start(variant)..start(variant + 1)]
 }
 
+/// The differences of the second of two variants from the first, by metric, whichever fields they
+/// differ in. `runs` are sorted by number. The p-values are not adjusted.
+pub fn paired_tests(
+    study: &Study,
+    runs: &[Run],
+    variants: [u64; 2],
+) -> IndexMap<String, MetricContrast> {
+    PairedRuns::new(study, runs, variants).tests()
+}
+
 impl Contrast {
     fn of(study: &Study, runs: &[Run], variants: &VariantPair) -> Self {
-        let sample = PairedRuns::new(study, runs, variants);
-        let metrics = study
-            .metrics
-            .iter()
-            .enumerate()
-            .filter_map(|(position, key)| {
-                Some((
-                    key.clone(),
-                    sample.test(position, study.facets.metrics().find(key)?)?,
-                ))
-            });
+        let sample = PairedRuns::new(study, runs, [variants.baseline, variants.other]);
         let fields = study.factors.iter().map(|factor| factor.field.clone());
         let mut at = fields.zip(study.values(variants.baseline)).collect_vec();
         let (field, from) = at.remove(variants.factor);
@@ -270,7 +270,7 @@ impl Contrast {
             scenarios: study.scenarios.len(),
             pairs: sample.pairs.len() as u64,
             cut_pairs: sample.cut_pairs(),
-            metrics: metrics.collect(),
+            metrics: sample.tests(),
         }
     }
 }
@@ -286,9 +286,8 @@ struct PairedRuns<'a> {
 }
 
 impl<'a> PairedRuns<'a> {
-    fn new(study: &'a Study, runs: &'a [Run], variants: &VariantPair) -> Self {
-        let baseline = runs_of(study, runs, variants.baseline);
-        let other = runs_of(study, runs, variants.other);
+    fn new(study: &'a Study, runs: &'a [Run], variants: [u64; 2]) -> Self {
+        let [baseline, other] = variants.map(|variant| runs_of(study, runs, variant));
         let each = study.runs_each();
         let pairs = baseline.iter().filter_map(|run| {
             let partner = other.binary_search_by_key(&(run.run % each), |run| run.run % each);
@@ -306,6 +305,16 @@ impl<'a> PairedRuns<'a> {
             pairs: pairs.collect(),
             is_sample: is_random_request || is_sample(study, both()),
         }
+    }
+
+    /// Tests each metric that some pair has.
+    fn tests(&self) -> IndexMap<String, MetricContrast> {
+        let test = |(position, key): (usize, &String)| {
+            let metric = self.study.facets.metrics().find(key)?;
+            Some((key.clone(), self.test(position, metric)?))
+        };
+        let keys = self.study.metrics.iter().enumerate();
+        keys.filter_map(test).collect()
     }
 
     /// Tests the metric at this position; `None` if no pair has it, or it cannot be compared.

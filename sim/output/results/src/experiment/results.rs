@@ -87,7 +87,7 @@ pub struct StudySummary {
     pub description: String,
     /// The largest significant difference, as the title of a chart.
     pub headline: String,
-    /// What the tests have shown, in a few sentences; the largest effect first.
+    /// What the tests have shown, in a few sentences; the most important effect first.
     pub conclusions: Vec<String>,
     /// The names of these tests; `null` if nothing was tested.
     pub tests: Option<String>,
@@ -279,7 +279,7 @@ impl StudySummary {
                 }
                 // Its numbers can be different in other runs.
                 let which = match study.variants() {
-                    _ if own == warning => String::new(),
+                    _ if !warning.contains(|it: char| it.is_ascii_digit()) => String::new(),
                     1 => format!(" (first seen with seed {})", run.seed),
                     _ => format!(" (first seen with {}, seed {})", variant.name, run.seed),
                 };
@@ -305,9 +305,25 @@ impl StudySummary {
     }
 }
 
-/// A warning without its numbers. Of all with the same gist, only the first is shown.
+/// A warning without its amounts. Of all with the same gist, only the first is shown.
 pub(super) fn gist(warning: &str) -> String {
-    warning.replace(|character: char| character.is_ascii_digit(), "")
+    let is_digit = |character: char| character.is_ascii_digit();
+    // A further amount is often left out if it is 0: `…, and full queues dropped 3 frames`.
+    let clauses = warning
+        .split(". ")
+        .flat_map(|sentence| sentence.split(", "));
+    let clauses = clauses.filter(|it| !(it.starts_with("and ") && it.contains(is_digit)));
+    let mut words = Vec::new();
+    let mut follows_number = false;
+    for word in clauses.flat_map(str::split_whitespace) {
+        let is_number = word.starts_with(is_digit);
+        // The unit or the plural after a number changes with it.
+        if !is_number && !follows_number {
+            words.push(word.trim_end_matches('.').replace(is_digit, ""));
+        }
+        follows_number = is_number;
+    }
+    words.join(" ")
 }
 
 impl About {

@@ -608,12 +608,16 @@ fn a_title_does_not_name_an_invalid_contender_as_the_winner() {
     );
     let one_failure = summary(9);
     assert_eq!(one_failure.headline, "2 variants");
-    let expected = "sloppy instead of sound: valid in 9 of 10 runs instead of 10 (not \
-                    significant), messages 9.7";
+    let [failures, cost] = &one_failure.conclusions[..] else {
+        panic!("{:?}", one_failure.conclusions)
+    };
+    assert_eq!(
+        failures,
+        "sloppy instead of sound: valid in 9 of 10 runs instead of 10 (not significant)"
+    );
     assert!(
-        one_failure.conclusions[0].starts_with(expected),
-        "{:?}",
-        one_failure.conclusions
+        cost.starts_with("sloppy instead of sound: messages 9.7"),
+        "{cost}"
     );
 }
 
@@ -640,8 +644,9 @@ fn the_largest_ratio_comes_first() {
     assert_eq!(
         found.summary.conclusions,
         [
-            "c instead of a: bytes 9 times lower, time to converge 4 times higher, messages 2 \
-             times lower",
+            "c instead of a: bytes 9 times lower",
+            "c instead of a: time to converge 4 times higher",
+            "c instead of a: messages 2 times lower",
             "b instead of a: messages 1.5 times higher"
         ]
     );
@@ -693,10 +698,12 @@ fn a_win_at_one_setting_does_not_hide_a_loss_in_another_metric_at_another() {
         headline,
         ..
     } = found.summary;
-    let expected = "b instead of a with loss 0: time to converge 9 times lower; but with loss 0.1: \
-                    messages 2 times higher";
+    let expected = [
+        "b instead of a with loss 0: time to converge 9 times lower",
+        "b instead of a with loss 0.1: messages 2 times higher",
+    ];
     assert!(
-        conclusions.iter().any(|it| it == expected),
+        conclusions.windows(2).any(|it| it == expected),
         "{conclusions:?}"
     );
     assert!(
@@ -895,16 +902,17 @@ fn a_sentence_says_if_a_wait_seems_short_while_jobs_still_wait() {
         results(&study, |variant, _| values(variant))
             .summary
             .conclusions
-            .remove(0)
     };
     assert_eq!(
         sentence(0.0),
-        "far instead of near: median time to place 10 times higher"
+        ["far instead of near: median time to place 10 times higher"]
     );
     assert_eq!(
         sentence(84.0),
-        "far instead of near: waiting jobs 0 instead of 84, median time to place so far 10 times \
-         higher"
+        [
+            "far instead of near: median time to place so far 10 times higher",
+            "far instead of near: waiting jobs 0 instead of 84"
+        ]
     );
 }
 
@@ -1077,9 +1085,9 @@ fn the_invalid_runs_of_one_contender_are_not_blamed_on_both() {
         let succeeds = |seeds| Some(f64::from(variant == 0 || seed < seeds));
         vec![succeeds(9), succeeds(5)]
     });
-    let sentence = &found.summary.conclusions[0];
+    let sentence = &found.summary.conclusions[1];
     assert!(
-        sentence.ends_with("; valid in 5 of 10 runs instead of 10 (not significant)"),
+        sentence.ends_with(": valid in 5 of 10 runs instead of 10 (not significant)"),
         "{sentence}"
     );
 }
@@ -1142,7 +1150,7 @@ fn a_small_difference_in_welfare_is_not_displaced_by_large_ones_in_cost() {
     });
     let sentence = &found.summary.conclusions[0];
     assert!(sentence.contains("instead of a: welfare"), "{sentence}");
-    assert!(sentence.contains("messages"), "{sentence}");
+    assert!(found.summary.conclusions[1].contains("messages"));
     assert!(found.summary.headline(&[]).starts_with("welfare"));
 }
 
@@ -1178,7 +1186,7 @@ fn what_robots_do_is_not_displaced_by_what_they_send() {
     let summary = thrifty_mission(30.0);
     let sentence = &summary.conclusions[0];
     assert!(sentence.contains("instead of a: makespan"), "{sentence}");
-    assert!(sentence.contains("messages"), "{sentence}");
+    assert!(summary.conclusions[1].contains("messages"));
     assert_eq!(summary.leading_metric(&[]), Some("makespan_ms"));
 }
 
@@ -1203,10 +1211,8 @@ fn tasks_left_undone_are_named_beside_savings_even_if_that_may_be_chance() {
     });
     let sentence = &found.summary.conclusions[0];
     assert!(sentence.contains("instead of a: tasks done"), "{sentence}");
-    assert!(
-        sentence.contains("(not significant), distance"),
-        "{sentence}"
-    );
+    assert!(sentence.ends_with("(not significant)"), "{sentence}");
+    assert!(found.summary.conclusions[1].contains("distance"));
 }
 
 #[test]
@@ -1226,5 +1232,92 @@ fn the_setting_at_which_only_traffic_differs_does_not_speak_for_the_others() {
     assert!(
         first.unwrap().contains("loss 0.1: makespan"),
         "{conclusions:?}"
+    );
+}
+
+#[test]
+fn a_market_gets_one_short_sentence_for_each_of_its_main_metrics_before_any_traffic() {
+    let metrics = [
+        "messages_per_job",
+        "kbit_per_s.per_node",
+        "bytes",
+        "refused_share",
+        "welfare_per_s",
+        "mean_price",
+    ];
+    let mut study = study_of(&["a", "b"], 8, &metrics);
+    study.factors.push(Factor {
+        field: "network.loss".to_owned(),
+        levels: Levels::parse("0,0.1,0.2,0.3,0.4").unwrap(),
+    });
+    let found = results(&study, |variant, seed| {
+        let (b, loss) = ((variant / 5) as f64, (variant % 5) as f64);
+        let traffic = 10.0 + 900.0 * b + 50.0 * loss;
+        let means = [
+            traffic,
+            traffic,
+            traffic,
+            0.2 - 0.1 * b,
+            90.0 + b - loss,
+            5.0 + b + loss,
+        ];
+        means
+            .map(|it| Some(it * (1.0 + seed as f64 / 100.0)))
+            .to_vec()
+    });
+    let conclusions = &found.summary.conclusions;
+    let about_b = conclusions
+        .iter()
+        .filter(|it| it.starts_with("b instead of a"));
+    let about_b: Vec<_> = about_b.map(|it| it.split_once(": ").unwrap().1).collect();
+    assert_eq!(about_b.len(), 5, "{conclusions:#?}");
+    for (sentence, start) in about_b
+        .iter()
+        .zip(["mean price", "welfare per second", "refused"])
+    {
+        assert!(sentence.starts_with(start), "{conclusions:#?}");
+    }
+    assert!(
+        about_b[3].ends_with("times higher"),
+        "what it costs is told last"
+    );
+    assert!(about_b[4].starts_with("also worse"));
+    assert!(conclusions.len() <= 11, "{conclusions:#?}");
+    for sentence in conclusions {
+        assert!(
+            sentence.chars().count() <= 90 && !sentence.contains("but"),
+            "{sentence}"
+        );
+    }
+}
+
+#[test]
+fn a_warning_is_listed_once_whatever_its_amounts_and_units() {
+    let overload = |delay: &str, drops: &str| {
+        format!(
+            "The network is overloaded: a message spent {delay} waiting{drops}. Raise the rate."
+        )
+    };
+    let warnings = [
+        overload("3.5 s", ""),
+        overload("2 min", ", and full queues dropped 1 frame"),
+        overload("12 s", ", and full queues dropped 1,200 frames"),
+        "The network is idle: a message spent 1 s waiting.".to_owned(),
+    ];
+    let run = |(number, warnings): (u64, &String)| {
+        std::io::Result::Ok(Run {
+            run: number,
+            values: vec![Some(number as f64)],
+            warnings: warnings.clone(),
+            ..Run::default()
+        })
+    };
+    let study = study_of(&["a", "b"], 2, &["messages"]);
+    let runs = (0..).zip(&warnings).map(run);
+    let found = Results::of(&study, runs, StudySummary::default(), None).unwrap();
+    let listed = &found.summary.about.warnings;
+    assert!(
+        listed.len() == 2 && listed[1].contains("idle"),
+        "{listed:?}"
     );
 }
