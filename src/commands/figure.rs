@@ -9,7 +9,7 @@ use huddle_sim::record::{FormatVersion, Summary};
 use huddle_sim::report::charts::{self, Panel, convergence_panels};
 use huddle_sim::report::figure::{Figure, FigureError, SOFTWARE, layout_width};
 use huddle_sim::report::page::study::MAX_RUNS;
-use huddle_sim::report::study::{Markup, Paper, PaperError, compose_stored};
+use huddle_sim::report::study::{Markup, Paper, PaperError, YScale, compose_stored};
 use huddle_sim::results::experiment::{StoredStudy, StudySummary};
 use itertools::Itertools;
 
@@ -31,6 +31,8 @@ Examples:
       without title and subtitles, which a caption replaces
   huddle figure --metric messages --width 88mm output/loss/sweep/study.json
       one panel of a study, for one column, in a font of 8 points
+  huddle figure --metric welfare --baseline coalition STUDY/study.json
+      by how much each variant differs from `coalition`, in paired runs
   huddle figure --format latex --rename contender=rule STUDY/study.json
       the table of a study; `contender` is called `rule`
 
@@ -54,6 +56,9 @@ const FONT_POINTS: f64 = 8.0;
 /// space for its headings, and a wider one would be flatter than the chart of a run.
 const WIDTHS_PER_POINT: std::ops::RangeInclusive<f64> = 10.0..=30.8;
 
+/// The most runs of a study whose paired differences are computed.
+const MAX_PAIRED_RUNS: usize = 1_000_000;
+
 const CUT_LABELS: &str =
     "\n  some labels are cut short; try a larger --width, a smaller --font-size, or --rename";
 
@@ -76,6 +81,15 @@ pub struct Arguments {
     /// does]
     #[arg(long, value_name = "METRICS", value_delimiter = ',')]
     metric: Vec<String>,
+    /// Show paired differences from this value of a field of a study
+    ///
+    /// Each variant is compared with the one that has this value, and is otherwise the same. Write
+    /// FIELD=VALUE if several fields have it.
+    #[arg(long, value_name = "VALUE", allow_hyphen_values = true)]
+    baseline: Option<String>,
+    /// Give the panels of a study a logarithmic y axis
+    #[arg(long, conflicts_with = "baseline")]
+    log_y: bool,
     /// The font size in points [default: 8, if it suits the width]
     #[arg(long, value_name = "POINTS", value_parser = points)]
     font_size: Option<f64>,
@@ -106,7 +120,11 @@ impl Arguments {
         )?;
         refuse_given(
             studies == 0,
-            &[("--rename", !self.names.is_empty())],
+            &[
+                ("--rename", !self.names.is_empty()),
+                ("--baseline", self.baseline.is_some()),
+                ("--log-y", self.log_y),
+            ],
             "a chart is printed as it is; give the study.json",
         )?;
         refuse_given(
@@ -114,6 +132,7 @@ impl Arguments {
             &[("--no-title", self.no_title)],
             "a panel has no title",
         )?;
+        refuse_given(is_table, &[("--log-y", self.log_y)], "a table has no axes")?;
         refuse_given(
             is_table,
             &[("--width", self.width != 180.0), font_size],
@@ -199,7 +218,18 @@ pub fn figure(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fail
             .extension()
             .is_some_and(|extension| extension == "json")
         {
-            return of_study(arguments, file, &text).map_err(|error| failed(&error));
+            let mut paper = Paper::read(&text, &arguments.names).map_err(|error| failed(&error))?;
+            if let Some(baseline) = &arguments.baseline {
+                let folder = file.with_file_name("");
+                let stored = StoredStudy::read(&folder, Facets::default(), MAX_PAIRED_RUNS);
+                paper = paper
+                    .against(baseline, stored.map_err(Failure::input)?)
+                    .map_err(|error| failed(&error))?;
+            }
+            if arguments.log_y {
+                paper = paper.with_y_scale(YScale::Logarithmic);
+            }
+            return of_study(arguments, file, &paper).map_err(|error| failed(&error));
         }
         if !matches!(arguments.format, Format::Pdf | Format::Png) {
             return Err(failed(
@@ -337,10 +367,15 @@ fn panel(name: &str) -> Result<Panel, Failure> {
     Ok(panel)
 }
 
-fn of_study(arguments: &Arguments, file: &Path, text: &str) -> Result<Output, PaperError> {
+fn of_study(arguments: &Arguments, file: &Path, paper: &Paper) -> Result<Output, PaperError> {
     let Arguments { width, format, .. } = *arguments;
     let font_size = arguments.font_size.unwrap_or(FONT_POINTS);
-    let paper = Paper::read(text, &arguments.names)?;
+    // These figures are wanted beside the plain one.
+    let suffix = match (&arguments.baseline, arguments.log_y) {
+        (Some(_), _) => "-difference",
+        (None, true) => "-log",
+        (None, false) => "",
+    };
     let caveat = |metrics: &[String]| {
         paper.caveat(metrics).map_or(String::new(), |it| {
             format!("\n  for the caption: {}", printable(&it))
@@ -348,8 +383,10 @@ fn of_study(arguments: &Arguments, file: &Path, text: &str) -> Result<Output, Pa
     };
     let table = |markup, extension| {
         let content = paper.table(&arguments.metric, markup)?.into_bytes();
+        let mut name = file.file_stem().unwrap_or_default().to_owned();
+        name.push(format!("{suffix}.{extension}"));
         Ok(Output {
-            file: file.with_extension(extension),
+            file: file.with_file_name(name),
             content,
             about: caveat(&arguments.metric),
         })
@@ -359,7 +396,8 @@ fn of_study(arguments: &Arguments, file: &Path, text: &str) -> Result<Output, Pa
     } else {
         arguments.metric.clone()
     };
-    let named = |extension: &str| file.with_file_name(format!("{}.{extension}", metrics.join("-")));
+    let named =
+        |extension: &str| file.with_file_name(format!("{}{suffix}.{extension}", metrics.join("-")));
     let panel = || {
         let keys = metrics.iter().map(String::as_str).collect_vec();
         let svg = paper.svg(&keys, width, font_size)?;

@@ -811,6 +811,8 @@ fn options_of_figure() {
         ("swept/s/sweep/study.json +--metric bytes", Changes),
         ("swept/s/sweep/study.json +--metric messages,bytes", Changes),
         ("swept/s/sweep/study.json +--font-size 6", Changes),
+        ("swept/s/sweep/study.json +--log-y", Changes),
+        ("swept/s/sweep/study.json +--baseline 1ms", Changes),
         (
             "swept/s/sweep/study.json +--rename network.latency=delay",
             Changes,

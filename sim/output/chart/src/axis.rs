@@ -13,6 +13,9 @@ const NAME_WIDTH: f64 = 90.0;
 /// Names below an axis take turns in at most so many rows.
 const MAX_ROWS: f64 = 4.0;
 
+/// An axis of less than this length can do with two labels.
+const SHORT: f64 = 110.0;
+
 /// What the values of an axis are.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Scale {
@@ -222,6 +225,19 @@ impl Axis {
                     each.max(NAME_WIDTH),
                 );
             }
+            // Few powers of ten would leave most values without a label nearby.
+            Scale::Logarithmic if self.high - self.low <= (fitting.min(max) / 2).min(2) as f64 => {
+                let powers = (self.low as i32..self.high as i32).map(power_of_ten);
+                let values = powers.flat_map(|power| [power, 2.0 * power, 5.0 * power]);
+                let values = values.chain([power_of_ten(self.high as i32)]);
+                let tick = |value: f64| {
+                    (
+                        value * self.unit,
+                        number(value, power_of_ten(exponent(value))),
+                    )
+                };
+                return values.map(tick).collect();
+            }
             Scale::Logarithmic => ((self.high - self.low) / fitting as f64).ceil(),
             Scale::Counts => self.step(fitting.min(max)).max(1.0),
             _ => self.step(fitting.min(max)),
@@ -232,14 +248,14 @@ impl Axis {
                 (self.high / step + 1e-6).floor() as i64,
             )
         };
-        // One number alone is no scale, so a finer step is taken if its labels fit.
+        // Two numbers are hardly a scale, and one is none, so a finer step is taken if its labels fit.
         let is_linear = !matches!(self.scale, Scale::Logarithmic);
         let min = if matches!(self.scale, Scale::Counts) {
             1.0
         } else {
             0.0
         };
-        let mut finer = (fitting.min(max)..=fitting + 4)
+        let finer = (fitting.min(max)..=fitting + 4)
             .filter(|_| is_linear)
             .map(|ticks| self.step(ticks).max(min));
         let size = |step| {
@@ -250,10 +266,12 @@ impl Axis {
             }
         };
         let fits = |step: &f64| size(*step) + 10.0 <= length * step / (self.high - self.low);
-        let step = finer
-            .find(|step| ends(*step).0 < ends(*step).1)
-            .filter(fits)
-            .unwrap_or(step);
+        let with_ticks = |wanted: i64| {
+            let has_enough = |step: &f64| ends(*step).1 - ends(*step).0 + 1 >= wanted;
+            finer.clone().find(has_enough).filter(fits)
+        };
+        let wanted = if length >= SHORT { 3 } else { 2 };
+        let step = with_ticks(wanted).or_else(|| with_ticks(2)).unwrap_or(step);
         let tick = |at: f64| match self.scale {
             Scale::Logarithmic => (
                 power_of_ten(at as i32),
@@ -335,6 +353,20 @@ mod tests {
         assert_eq!(ticks(&Axis::over([0.0, 16.1]), 5), [0.0, 5.0, 10.0, 15.0]);
         assert_eq!(ticks(&Axis::over([-0.3, 0.3]), 3), [-0.2, 0.0, 0.2]);
         assert_eq!(ticks(&Axis::counts([0]), 5), [0.0, 1.0]);
+    }
+
+    #[test]
+    fn an_axis_that_just_misses_a_round_end_has_more_than_two_ticks() {
+        for high in [0.99, 1.9, 4.9, 9.9, 99.0] {
+            for length in (150..400).step_by(10) {
+                let ticks = Axis::over([0.0, high]).ticks(length.into(), false);
+                assert!(ticks.len() >= 3, "{high} in {length}: {ticks:?}");
+            }
+        }
+        assert_eq!(
+            ticks(&Axis::logarithmic([12.0, 70.0]), 4),
+            [10.0, 20.0, 50.0, 100.0]
+        );
     }
 
     #[test]

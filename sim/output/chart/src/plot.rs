@@ -10,7 +10,7 @@ use crate::style::{self, Color, HEADING, LABEL, NOTE};
 
 /// The height of the heading of a panel.
 pub const HEADING_HEIGHT: f64 = 34.0;
-/// The space right of a plot for the key of a series, before its name.
+/// The space right of a plot for the key of a series, besides its name.
 pub const KEY_WIDTH: f64 = 26.0;
 
 /// An area with two axes.
@@ -167,21 +167,16 @@ impl Plot {
         }
     }
 
-    /// Writes the names of series right of the plot, at the heights at which their lines end.
+    /// Writes the names of series right of the plot, at the heights at which their lines end. The
+    /// mark of each follows its name: next to the line, it would look like one more measurement.
     pub fn name_series(&self, scene: &mut Scene, mut series: Vec<SeriesEnd>) {
         series.order_by(|one, other| other.value.total_cmp(&one.value));
         let ends: Vec<f64> = series.iter().map(|end| self.y(end.value)).collect();
-        let right = self.area.right;
+        let left = self.area.right + KEY_WIDTH / 2.0;
         for (end, y) in series.iter().zip(spread(&ends, 14.0, self.area.bottom)) {
-            let [from, to] = [point(right + 10.0, y), point(right + KEY_WIDTH - 4.0, y)];
-            let color = style::kind(end.kind);
-            // A leader from the edge would claim a value there.
-            if end.reaches_edge {
-                scene.line([point(right, self.y(end.value)), from], 1.0, color);
-            }
-            scene.line([from, to], 1.8, color);
-            shape::mark_series(scene, end.kind, (from + to) * 0.5, 3.0);
-            scene.text(&end.name, point(right + KEY_WIDTH, y), LABEL);
+            scene.text(&end.name, point(left, y), LABEL);
+            let key = point(left + LABEL.width(&end.name) + 8.0, y);
+            shape::mark_series(scene, end.kind, key, 3.8);
         }
     }
 }
@@ -194,8 +189,6 @@ pub struct SeriesEnd {
     pub name: String,
     /// Its last value.
     pub value: f64,
-    /// Whether that is at the right end of the axis.
-    pub reaches_edge: bool,
 }
 
 /// Heights for labels that are at least `pitch` apart and above `bottom`, and as close as possible

@@ -21,7 +21,7 @@ mod tests;
 use std::path::{Path, PathBuf};
 
 pub use heat_maps::{Grid, HeatMap, HeatMaps};
-pub use lines::{Lines, Panel, Places, Point, Series};
+pub use lines::{Lines, Panel, Places, Point, Series, YScale};
 pub use paper::{Markup, Paper, PaperError};
 pub use power_law::PowerLaw;
 pub(crate) use results::which;

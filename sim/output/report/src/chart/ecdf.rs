@@ -147,7 +147,6 @@ fn draw(
             kind,
             name: label.clone(),
             value: last,
-            reaches_edge: true,
         });
     }
     plot.name_series(scene, names);

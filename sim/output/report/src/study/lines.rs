@@ -23,6 +23,18 @@ const LINE_WIDTH: f64 = 1.8;
 /// Where lines coincide, each has this length in turn.
 const TURN: f64 = 6.0;
 
+/// How much larger a mark is than the next one at the same place.
+const RING: f64 = 1.7;
+
+/// How the values of a panel are spaced.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum YScale {
+    /// From 0, so that heights can be compared.
+    Linear,
+    /// Equal ratios have equal lengths.
+    Logarithmic,
+}
+
 /// The places of the parameter's values.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Places {
@@ -83,7 +95,7 @@ impl StudyChart for Lines {
                 HEADING_HEIGHT + HEIGHT,
                 |scene, panel, cell| {
                     let area = below_heading(scene, cell, &panel.name);
-                    self.draw_panel(scene, panel, area, NAME_WIDTH);
+                    self.draw_panel(scene, panel, area, NAME_WIDTH, YScale::Linear);
                 },
             );
         })
@@ -93,7 +105,14 @@ impl StudyChart for Lines {
 impl Lines {
     /// Draws a panel with its labels into an area, and the parameter below it. Names of series have
     /// at most this width.
-    pub(super) fn draw_panel(&self, scene: &mut Scene, panel: &Panel, area: Area, name_width: f64) {
+    pub(super) fn draw_panel(
+        &self,
+        scene: &mut Scene,
+        panel: &Panel,
+        area: Area,
+        name_width: f64,
+        scale: YScale,
+    ) {
         let all: Vec<&String> = panel.series.iter().map(|series| &series.name).collect();
         let names: Vec<String> = all
             .iter()
@@ -102,7 +121,7 @@ impl Lines {
         let left = greatest(
             self.panels
                 .iter()
-                .map(|panel| panel.axis().label_width(HEIGHT)),
+                .map(|panel| panel.axis(scale).label_width(HEIGHT)),
         );
         let right = if all.len() > 1 {
             KEY_WIDTH + LABEL.widest(&names)
@@ -129,7 +148,12 @@ impl Lines {
             right: area.right - right,
             ..area
         };
-        let plot = Plot::new(scene, area, x_axis.titled(&self.parameter), panel.axis());
+        let plot = Plot::new(
+            scene,
+            area,
+            x_axis.titled(&self.parameter),
+            panel.axis(scale),
+        );
         plot.draw_axis_below(scene);
         // Unordered values are not connected; marks of series are side by side.
         let is_joined = matches!(self.places, Places::Numbers(_));
@@ -163,7 +187,6 @@ impl Lines {
                     kind,
                     name,
                     value: points.iter().flatten().next_back()?.mean,
-                    reaches_edge: points.last()?.is_some(),
                 })
             });
             plot.name_series(scene, ends.collect());
@@ -172,12 +195,23 @@ impl Lines {
 }
 
 impl Panel {
-    fn axis(&self) -> Axis {
+    /// The means of all its series.
+    pub(super) fn means(&self) -> impl Iterator<Item = f64> {
+        let points = self.series.iter().flat_map(|series| &series.points);
+        points.flatten().map(|point| point.mean)
+    }
+
+    fn axis(&self, scale: YScale) -> Axis {
         let points = self
             .series
             .iter()
             .flat_map(|series| series.points.iter().flatten());
         let ends = points.flat_map(|point| point.interval.map_or([point.mean; 2], Into::into));
+        if scale == YScale::Logarithmic {
+            // An interval that reaches 0 runs into the lower edge.
+            let means = self.means();
+            return Axis::logarithmic(ends.chain(means).filter(|end| *end > 0.0));
+        }
         // Amounts start at 0, so that their heights can be compared.
         let top = if ends.clone().all(|end| end == 0.0) {
             1.0
@@ -220,8 +254,8 @@ fn draw_intervals(scene: &mut Scene, plot: &Plot, series: &[Placed], kind: usize
 
 /// The place of each mean, by series and then by value of the parameter.
 ///
-/// All series have lines and marks of one size, since a thicker line would favour its contender.
-/// Where they coincide, the lines take turns and the marks stand side by side.
+/// All series have lines of one width, since a thicker line would favour its contender. Where they
+/// coincide, the lines take turns, and each mark lies inside that of the series before it.
 struct Means(Vec<Vec<Option<geometry::Point>>>);
 
 impl Means {
@@ -269,8 +303,8 @@ impl Means {
             for (value, place) in places.iter().enumerate() {
                 let Some(place) = place else { continue };
                 let (rank, sharing) = self.rank(kind, &[value]);
-                let shift = 1.5 * radius * (rank as f64 - (sharing as f64 - 1.0) / 2.0);
-                shape::mark_series(scene, kind, *place + point(shift, 0.0), radius);
+                let radius = radius + RING * (sharing - 1 - rank) as f64;
+                shape::mark_series(scene, kind, *place, radius);
             }
         }
     }

@@ -1,6 +1,7 @@
 //! One panel or one table of a study, for papers: the font has the requested size at the
 //! requested width.
 
+mod differences;
 mod markup;
 
 use std::collections::HashMap;
@@ -15,7 +16,8 @@ use indexmap::IndexMap;
 use itertools::Itertools;
 use serde::Deserialize;
 
-use super::lines::HEIGHT;
+use self::differences::Differences;
+use super::lines::{HEIGHT, YScale};
 use super::results::{Column, Shape, caveats, lines, shape, unnamed_field};
 use crate::charts::{self, ChartError};
 use crate::figure::{FigureError, UNITS_PER_MM};
@@ -55,6 +57,23 @@ pub enum PaperError {
     /// The file lists only the first variants.
     #[error("it lists only {0} of its {1} variants; variants.csv has all")]
     TooLarge(usize, usize),
+    /// A logarithmic axis has no place for a mean of this panel.
+    #[error("a log scale needs values above 0, but `{0}` has the mean {1}")]
+    NotPositive(String, f64),
+    /// Shares of runs always have their whole range.
+    #[error("`{0}` is a share of runs, which is always drawn from 0 to 100%")]
+    LogarithmicShare(String),
+    /// No field has the value that should be the baseline.
+    #[error("no field has the value `{0}`; there are {1}")]
+    UnknownBaseline(String, String),
+    /// Several have.
+    #[error("several fields have the value `{0}`; write {1}")]
+    AmbiguousBaseline(String, String),
+    /// Differences are computed from the single runs.
+    #[error(
+        "paired differences need its runs.csv and recipe.json beside it, with all runs, and at most a million"
+    )]
+    NoRuns,
     /// It could not be drawn.
     #[error(transparent)]
     Chart(#[from] ChartError),
@@ -67,6 +86,9 @@ pub enum PaperError {
 pub struct Paper {
     results: Results,
     names: HashMap<String, String>,
+    /// What is shown in place of the means, if anything is.
+    differences: Option<Differences>,
+    y_scale: YScale,
 }
 
 /// What a table is written in.
@@ -157,7 +179,34 @@ impl Paper {
                 runs: Vec::new(),
             },
             names,
+            differences: None,
+            y_scale: YScale::Linear,
         })
+    }
+
+    /// The same with this scale for the values of its panels.
+    #[must_use]
+    pub fn with_y_scale(self, y_scale: YScale) -> Self {
+        Self { y_scale, ..self }
+    }
+
+    /// The variants with the numbers to show.
+    fn shown(&self) -> &[VariantSummary] {
+        match &self.differences {
+            Some(differences) => &differences.variants,
+            None => &self.results.summary.variants,
+        }
+    }
+
+    /// Refuses variants that are not all combinations of the values, in order.
+    fn check_grid(&self) -> Result<(), PaperError> {
+        let Results { study, summary, .. } = &self.results;
+        let values = summary.variants.iter().map(|it| it.values.clone());
+        if values.eq((0..study.variants()).map(|it| study.values(it))) {
+            Ok(())
+        } else {
+            Err(PaperError::NoGrid)
+        }
     }
 
     /// The name of a field or a value.
@@ -169,22 +218,21 @@ impl Paper {
 
     /// The metrics that some variant has, with the names asked for.
     fn columns(&self) -> impl Iterator<Item = Column<'_>> {
-        let variants = &self.results.summary.variants;
+        let variants = self.shown();
         variants
             .iter()
             .flat_map(|variant| variant.metrics.keys())
             .unique()
             .filter_map(|key| {
-                let column = Column::of(
-                    key,
-                    self.results.summary.facets.metrics().find(key)?,
-                    variants,
-                );
-                Some(if let Some(name) = self.names.get(key) {
-                    column.named(name)
-                } else {
-                    column
-                })
+                let metric = self.results.summary.facets.metrics().find(key)?;
+                let mut column = Column::of(key, metric, variants);
+                if let Some(name) = self.names.get(key) {
+                    column = column.named(name);
+                }
+                if self.differences.is_some() {
+                    column = column.of_differences();
+                }
+                Some(column)
             })
     }
 
@@ -229,15 +277,7 @@ impl Paper {
         font_size: f64,
     ) -> Result<String, PaperError> {
         let columns: Vec<_> = metrics.iter().map(|key| self.column(key)).try_collect()?;
-        let Results { study, summary, .. } = &self.results;
-        if !summary
-            .variants
-            .iter()
-            .map(|it| it.values.clone())
-            .eq((0..study.variants()).map(|it| study.values(it)))
-        {
-            return Err(PaperError::NoGrid);
-        }
+        self.check_grid()?;
         let results = &self.with_two_fields();
         let count = |field: usize| results.study.factors[field].levels.len();
         let fields = match shape(results) {
@@ -246,7 +286,18 @@ impl Paper {
             Some(Shape::HeatMaps) if count(1) <= Some(MAX_SERIES) => (0, Some(1)),
             _ => return Err(PaperError::Fields),
         };
-        let lines = lines(results, fields, &columns, &|own| self.name(own));
+        let mut lines = lines(results, fields, &columns, &|own| self.name(own));
+        if self.y_scale == YScale::Logarithmic {
+            for (panel, column) in lines.panels.iter_mut().zip(&columns) {
+                if panel.is_share {
+                    return Err(PaperError::LogarithmicShare(column.key.to_owned()));
+                }
+                if let Some(mean) = panel.means().find(|mean| *mean <= 0.0) {
+                    return Err(PaperError::NotPositive(column.name.clone(), mean));
+                }
+                panel.name += " (log scale)";
+            }
+        }
         let units_per_mm = UNITS_PER_MM * LABEL.size / font_size;
         let width = width_mm * units_per_mm;
         let mut scene = Scene {
@@ -261,7 +312,8 @@ impl Paper {
             for (place, panel) in panels.iter().enumerate() {
                 let left = place as f64 * (panel_width + GUTTER);
                 let right = left + panel_width;
-                scene.text(&panel.name, point(left, row_top + 7.0), LABEL);
+                let name = LABEL.cut(&panel.name, panel_width);
+                scene.text(&name, point(left, row_top + 7.0), LABEL);
                 let mut top = row_top + 23.0;
                 if let Some(field) = unnamed_field(results, fields.1) {
                     let field = LABEL.shorten(&self.name(field), panel_width);
@@ -269,7 +321,13 @@ impl Paper {
                     top += 14.0;
                 }
                 let area = Area::new(left, top, right, top + HEIGHT);
-                lines.draw_panel(&mut scene, panel, area, panel_width * 0.4 - 20.0);
+                lines.draw_panel(
+                    &mut scene,
+                    panel,
+                    area,
+                    panel_width * 0.4 - 20.0,
+                    self.y_scale,
+                );
             }
         }
         let height = scene.height.ceil();
@@ -283,6 +341,7 @@ impl Paper {
     /// The last field changes fastest, so the variants keep their order.
     fn with_two_fields(&self) -> Results {
         let mut results = self.results.clone();
+        results.summary.variants = self.shown().to_vec();
         if results.study.factors.len() > 2 {
             let merged = results.study.factors.split_off(1);
             let field = merged.iter().map(|it| self.name(&it.field)).join(", ");
@@ -303,8 +362,10 @@ impl Paper {
     pub fn caveat(&self, metrics: &[String]) -> Option<String> {
         let summary = &self.results.summary;
         let caveats = caveats(&self.chosen(metrics).ok()?, summary);
-        caveats
+        let reading = self.differences.as_ref().map(|it| it.reading.clone());
+        reading
             .into_iter()
+            .chain(caveats)
             .chain(summary.limits_reached())
             .reduce(|all, next| format!("{all} {next}"))
     }
@@ -325,12 +386,12 @@ impl Paper {
     /// When no variant has one of the metrics.
     pub fn table(&self, metrics: &[String], markup: Markup) -> Result<String, PaperError> {
         let fields = &self.results.study.factors;
-        let variants = &self.results.summary.variants;
+        let variants = self.shown();
         let columns = self.chosen(metrics)?;
         let heads = columns
             .iter()
-            .map(|column| match (column.metric.unit, column.unit) {
-                (Unit::Boolean, _) => format!("{} (%)", column.name),
+            .map(|column| match (column.is_share_of_runs(), column.unit) {
+                (true, _) => format!("{} (%)", column.name),
                 (_, "") => column.name.clone(),
                 (_, unit) => format!("{} ({unit})", column.name),
             });
@@ -369,7 +430,7 @@ fn cell(variant: &VariantSummary, column: &Column<'_>, all: &[VariantSummary]) -
         .zip(high)
         .map(|(low, high)| (column.value(high) - column.value(low)).abs() / 2.0);
     let text = match column.metric.unit {
-        Unit::Boolean => with_interval(mean, low.zip(high), whole_percent),
+        Unit::Boolean if !column.is_difference => with_interval(mean, low.zip(high), whole_percent),
         _ => {
             let means = all.iter().filter_map(|other| other.metrics.get(column.key));
             with_half(
@@ -384,7 +445,7 @@ fn cell(variant: &VariantSummary, column: &Column<'_>, all: &[VariantSummary]) -
         .map_or(String::new(), |part| format!(" (in {part})"));
     format!(
         "{}{text}{part}",
-        if variant.has_waiting(column.key) {
+        if variant.has_waiting(column.key) && !column.is_difference {
             "≥ "
         } else {
             ""

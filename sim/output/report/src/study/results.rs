@@ -7,6 +7,7 @@ use huddle_problem::model::order::{OrderItems, OrderSlice};
 use huddle_record::GraphRecord;
 use huddle_results::experiment::{
     Design, Factor, Results, Run, StoredStudy, Study, StudySummary, TRAFFIC, VariantSummary,
+    rank_of,
 };
 use indexmap::IndexMap;
 use itertools::{Itertools, chain};
@@ -46,22 +47,7 @@ pub fn draw_study(results: &Results, folder: &Path) -> Result<Vec<PathBuf>, Char
 /// `title`, since the tests behind that are not read back. `None` for other charts, and if the
 /// study has no recipe.
 pub fn compose_stored(stored: StoredStudy, name: &str, title: &str, width: f64) -> Option<Scene> {
-    let runs = stored.runs.into_iter().map(|run| Run {
-        run: run.run,
-        values: run.values,
-        ..Run::default()
-    });
-    let results = Results {
-        study: Study {
-            metrics: stored.metrics,
-            facets: stored.summary.facets,
-            nonzero: Study::nonzero_in(&stored.summary.variants),
-            superseded: Study::superseded_in(&stored.summary.variants),
-            ..stored.recipe?.shown
-        },
-        summary: stored.summary,
-        runs: runs.collect(),
-    };
+    let results = results_of(stored)?;
     let layout = Layout {
         width,
         title: Some(title),
@@ -71,6 +57,27 @@ pub fn compose_stored(stored: StoredStudy, name: &str, title: &str, width: f64) 
         "ecdf" => ecdf(&results, layout),
         _ => None,
     }
+}
+
+/// A stored study with its runs; `None` if it has no recipe.
+pub(super) fn results_of(stored: StoredStudy) -> Option<Results> {
+    let runs = stored.runs.into_iter().map(|run| Run {
+        run: run.run,
+        is_random: stored.summary.is_random,
+        values: run.values,
+        ..Run::default()
+    });
+    Some(Results {
+        runs: runs.collect(),
+        study: Study {
+            metrics: stored.metrics,
+            facets: stored.summary.facets,
+            nonzero: Study::nonzero_in(&stored.summary.variants),
+            superseded: Study::superseded_in(&stored.summary.variants),
+            ..stored.recipe?.shown
+        },
+        summary: stored.summary,
+    })
 }
 
 /// What differs between a chart and a figure of it.
@@ -305,6 +312,8 @@ pub(super) struct Column<'a> {
     pub unit: &'static str,
     factor: f64,
     is_gap: bool,
+    /// Whether its values are differences from a baseline, which the bounds of the metric do not limit.
+    pub is_difference: bool,
 }
 
 impl<'a> Column<'a> {
@@ -339,6 +348,7 @@ impl<'a> Column<'a> {
             unit,
             factor,
             is_gap: gap.is_some(),
+            is_difference: false,
         }
     }
 
@@ -349,6 +359,33 @@ impl<'a> Column<'a> {
             is_gap: false,
             ..self
         }
+    }
+
+    /// The same for differences in its metric. Those of shares are in percentage points.
+    pub fn of_differences(self) -> Self {
+        let name = if self.is_gap {
+            self.metric.label(self.key)
+        } else {
+            self.name
+        };
+        let (unit, factor) = if self.metric.unit.is_share() {
+            ("points", 100.0)
+        } else {
+            (self.unit, self.factor)
+        };
+        Self {
+            name: format!("difference in {name}"),
+            unit,
+            factor,
+            is_gap: false,
+            is_difference: true,
+            ..self
+        }
+    }
+
+    /// Whether its values are shares of runs, from 0 to 1.
+    pub fn is_share_of_runs(&self) -> bool {
+        self.metric.unit == Unit::Boolean && !self.is_difference
     }
 
     /// A value in this unit.
@@ -395,10 +432,10 @@ impl<'a> Column<'a> {
 
     fn point(&self, variant: &VariantSummary) -> Option<Point> {
         let estimate = &variant.metrics.get(self.key)?.estimate;
-        let ends = estimate
-            .low
-            .zip(estimate.high)
-            .map(|ends| self.metric.within_bounds(estimate.mean, ends));
+        let mut ends = estimate.interval();
+        if !self.is_difference {
+            ends = ends.map(|ends| self.metric.within_bounds(estimate.mean, ends));
+        }
         let ends = ends.map(|(low, high)| (self.value(low), self.value(high)));
         let interval = ends.map(|(one, other)| (one.min(other), one.max(other)));
         Some(Point {
@@ -482,9 +519,9 @@ fn differing<'a>(
         .collect();
     let keys = differing.iter().map(|column| column.key).collect_vec();
     let title = layout.title(summary, &keys);
-    // The first panel shows what the title says.
+    // The first panel shows what the title says. Traffic comes last.
     let leading = summary.leading_metric(&keys);
-    differing.order_by_key(|column| Some(column.key) != leading);
+    differing.order_by_key(|it| (Some(it.key) != leading, rank_of(it.key, it.metric)));
     (
         differing,
         Words {
@@ -595,7 +632,7 @@ pub(super) fn lines(
         let series = lines.iter().zip(&names).map(line).collect();
         Panel {
             name: column.title(),
-            is_share: column.metric.unit == Unit::Boolean,
+            is_share: column.is_share_of_runs(),
             series,
         }
     };
@@ -695,7 +732,7 @@ fn heat_maps(results: &Results, layout: Layout<'_>) -> HeatMaps {
         let cells = rows.iter().cartesian_product(&places).map(cell).collect();
         HeatMap {
             name: column.title(),
-            is_share: column.metric.unit == Unit::Boolean,
+            is_share: column.is_share_of_runs(),
             cells,
         }
     };

@@ -272,3 +272,48 @@ fn a_logarithmic_axis_of_a_parameter_says_so() {
     };
     assert!(texts([1.0, 2.0, 100.0]) && !texts([1.0, 2.0, 10.0]));
 }
+
+#[test]
+fn marks_are_at_their_measurements_and_no_key_is_beside_a_line() {
+    let series = |name: &str| Series {
+        name: name.to_owned(),
+        points: vec![
+            Some(Point {
+                mean: 5.0,
+                interval: None
+            });
+            2
+        ],
+    };
+    // The first series has discs. It is drawn alone, and then with others at the same places.
+    let discs = |names: &[&str]| {
+        let scene = Lines {
+            words: words(),
+            parameter: "network.loss".to_owned(),
+            places: Places::Numbers(vec![0.0, 0.5]),
+            panels: vec![Panel {
+                name: "messages".to_owned(),
+                is_share: false,
+                series: names.iter().map(|name| series(name)).collect(),
+            }],
+        }
+        .compose();
+        let discs = scene.marks.iter().filter_map(|mark| match mark {
+            Mark::Disc { centre, .. } => Some(*centre),
+            _ => None,
+        });
+        (discs.collect::<Vec<_>>(), scene)
+    };
+    let (alone, _) = discs(&["first"]);
+    let (together, scene) = discs(&["first", "second", "third"]);
+    assert_eq!(together[0], alone[0]);
+    let [_, last, key] = together[..] else {
+        panic!("{together:?}")
+    };
+    assert!(key.x - last.x > style::LABEL.width("first"));
+    for mark in &scene.marks {
+        if let Mark::Line { points, .. } = mark {
+            assert!(points.iter().all(|point| point.x <= last.x + 1e-9));
+        }
+    }
+}
