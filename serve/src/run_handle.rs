@@ -26,6 +26,7 @@ use super::live::{self, LiveView};
 use super::refusal::Refusal;
 use super::run_list;
 use super::run_status::{Phase, RunStatus};
+use super::runs::StartError;
 
 /// A command to a run.
 #[derive(Clone, Debug, Deserialize)]
@@ -77,7 +78,7 @@ impl RunHandle {
         is_paused: bool,
         pace: Option<Nanos>,
         on_end: impl FnOnce() + Send + 'static,
-    ) -> io::Result<Arc<Self>> {
+    ) -> Result<Arc<Self>, StartError> {
         let registry = Registry::default();
         let level = registry.kind(&plan).default_level(&mut plan);
         let mut resolved = registry.resolve(&plan, plan.run.seed)?;
@@ -131,7 +132,8 @@ impl RunHandle {
             running.ended_at.get_or_init(Instant::now);
             on_end();
         };
-        *handle.thread.lock() = Some(thread::Builder::new().name("run".to_owned()).spawn(run)?);
+        let thread = thread::Builder::new().name("run".to_owned()).spawn(run);
+        *handle.thread.lock() = Some(thread.map_err(StartError::Spawn)?);
         Ok(handle)
     }
 

@@ -11,6 +11,7 @@ use huddle_sim::missions::Briefing;
 use huddle_sim::model::Container;
 use huddle_sim::plan::{MILLISECOND, Nanos, Plan, SECOND, Work};
 use huddle_sim::run::Run;
+use huddle_sim::runtime::RuntimeError;
 use huddle_sim::scenario::{self, Overrides};
 use huddle_sim::workload::{Job, WhenFull, Workload};
 use parking_lot::Mutex;
@@ -78,6 +79,9 @@ pub enum StartError {
     /// The limit of concurrent runs is reached.
     #[error("{MAX_RUNNING} runs are in progress; wait for one to end, or stop one.")]
     TooManyRuns,
+    /// The strategy or the runtime cannot run the scenario.
+    #[error(transparent)]
+    Unrunnable(#[from] RuntimeError),
     /// The thread of the run cannot be spawned.
     #[error(transparent)]
     Spawn(io::Error),
@@ -87,6 +91,7 @@ impl From<StartError> for Refusal {
     fn from(error: StartError) -> Self {
         match error {
             StartError::Spawn(_) => Self::system(error),
+            StartError::Unrunnable(_) => Self::invalid(error),
             _ => Self::conflict(error),
         }
     }
@@ -178,7 +183,7 @@ impl Runs {
         let ended = self.ended.clone();
         let on_end = move || ended.send_modify(|ended| *ended += 1);
         let run = RunHandle::start(&id, plan, self.output.clone(), is_paused, pace, on_end);
-        runs.push(run.map_err(StartError::Spawn)?);
+        runs.push(run?);
         // Forget all but the runs that ended last.
         let mut ends: Vec<_> = runs
             .iter()

@@ -416,6 +416,24 @@ fn a_live_run_can_be_followed_but_not_paused() {
 }
 
 #[test]
+fn a_scenario_that_cannot_be_run_is_the_fault_of_the_request_and_not_of_the_server() {
+    let scenario = format!(
+        "{}bidding: {{strategy: prices, payment: price}}",
+        crate::place::ROW
+    );
+    let place = Place::with(&[("row.yaml", &scenario)]);
+    let serving = Serving::of(&place, "--scenario row.yaml");
+    let Answer { status, body, .. } = serving.post(
+        "/start",
+        &json!({"scenario": "row.yaml", "strategy": "coalition"}),
+    );
+    assert!(
+        status == 422 && body.contains("sets no prices"),
+        "{status}: {body}"
+    );
+}
+
+#[test]
 fn invalid_start_requests_are_refused_with_the_reason() {
     let place = Place::with(&[("two.yaml", TWO_GROUPS), ("bad.yaml", crate::place::BAD)]);
     let serving = Serving::of(&place, "--scenario two.yaml --scenario bad.yaml");
