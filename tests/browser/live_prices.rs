@@ -75,6 +75,32 @@ fn a_live_auction_shows_the_prices_that_it_has_reached() {
 
 #[test]
 #[ignore = "needs a browser"]
+fn a_live_purchase_shows_its_prices_as_positive_amounts() {
+    let purchase = "version: 1
+name: purchase
+container: {nodes: {Ann: {type: c}, Bob: {type: c}}, edges: [[Ann, Bob]]}
+request: {nodes: {road: {type: t, reserve: -60, scores: {Ann: -20, Bob: -45}}}}
+mapping: {t: c}
+bidding: {strategy: ascending, payment: first_price}
+";
+    let place = Place::with(&[("purchase.yaml", purchase)]);
+    let serving = Serving::of(&place, "--scenario purchase.yaml");
+    let (run, mut tab) = follow(&serving, "purchase.yaml");
+    let mut followed = serving.follow(&run);
+    followed.until_phase("paused");
+    for _ in 0..6 {
+        serving.step(&run, &mut followed);
+    }
+    tab.wait_until("document.getElementById('inspector').innerText.includes(', bid by ')");
+    let shown = &tab.inspected("price")[0][1];
+    let price: f64 = shown.split(',').next().unwrap().parse().expect(shown);
+    assert!((20.0..=60.0).contains(&price), "{shown}");
+    tab.save_screenshot("live-purchase");
+    tab.assert_no_errors();
+}
+
+#[test]
+#[ignore = "needs a browser"]
 fn a_live_market_of_jobs_shows_the_price_of_its_latest_jobs() {
     let place = Place::with(&[("market.yaml", MARKET)]);
     let serving = Serving::of(&place, "--scenario market.yaml");
@@ -92,6 +118,23 @@ fn a_live_market_of_jobs_shows_the_price_of_its_latest_jobs() {
     tab.wait_until(&format!(
         "{details}.includes('price\\n{paid}\\ntrue cost\\n5')"
     ));
+    tab.assert_no_errors();
+}
+
+#[test]
+#[ignore = "needs a browser"]
+fn a_live_market_counts_the_jobs_that_were_abandoned() {
+    let market = MARKET.replace(
+        "worth: 10}}",
+        "worth: 1}}\n  when_full: wait\n  patience: 2s",
+    );
+    let place = Place::with(&[("market.yaml", &market)]);
+    let serving = Serving::of(&place, "--scenario market.yaml");
+    let (_, mut tab) = follow(&serving, "market.yaml");
+    tab.click_slowly("#pause");
+    wait_for_the_end(&mut tab);
+    tab.wait_until("document.getElementById('inspector').innerText.includes('jobs abandoned\\n3')");
+    tab.save_screenshot("live-abandoned");
     tab.assert_no_errors();
 }
 

@@ -21,6 +21,7 @@ function updateScene({ scene }) {
     RUN.market.intervals = intervals;
   }
   Object.assign(TIME_SERIES, series);
+  RUN.abandoned = scene.abandoned;
   if (at === LEVELS.at(-1)?.at) {
     LEVELS.pop();
   }

@@ -163,6 +163,7 @@ impl Presentation for Jobs {
         modules![
             "auction.js",
             "cluster.js",
+            "job-choice.js",
             "job.js",
             "jobs-page.js",
             "jobs.js",

@@ -4,7 +4,7 @@ import { byId } from "huddle/basics.js";
 import { INSPECTED, addChoice, repaint } from "huddle/frame.js";
 import { JOBS_VIEWER } from "huddle/jobs.js";
 import { NETWORK, NETWORK_VIEWER } from "huddle/network.js";
-import { VIEWER, extendViewer } from "huddle/run.js";
+import { extendViewer } from "huddle/run.js";
 import { MAP } from "huddle/tiles.js";
 import { bindZoom } from "huddle/zoom.js";
 
@@ -14,6 +14,13 @@ function networkAndTiles() {
     network: { ...JOBS_VIEWER, ...NETWORK_VIEWER },
     tiles: JOBS_VIEWER,
   };
+  let shown = viewers.network;
+
+  // Other facets build on this viewer, so it must stay in place when the map changes.
+  const delegates = Object.keys(NETWORK_VIEWER).map((method) => [
+    method,
+    (...values) => shown[method](...values),
+  ]);
 
   /** Only the links can be zoomed, and the other choices apply to tiles. */
   function showChoices(name) {
@@ -26,13 +33,14 @@ function networkAndTiles() {
   function showMap(name) {
     MAP.key = "";
     INSPECTED.key = "";
-    Object.assign(VIEWER, viewers[name]);
+    shown = viewers[name];
     showChoices(name);
     repaint();
   }
 
   return {
-    ...viewers.network,
+    ...JOBS_VIEWER,
+    ...Object.fromEntries(delegates),
     begin() {
       const maps = [
         ["network", "how full links are"],

@@ -14,7 +14,6 @@ import {
   byId,
   countUpTo,
   element,
-  showTooltip,
   sumOf,
 } from "huddle/basics.js";
 import { fillBox } from "huddle/canvas.js";
@@ -52,7 +51,6 @@ import {
   addChoice,
   definitionList,
   linkButton,
-  linkedCell,
   momentCell,
   select,
   statusText,
@@ -62,8 +60,14 @@ import {
   inspectTasks,
   needsText,
   nodeCell,
-  reasonOf,
 } from "huddle/job.js";
+import {
+  POINTED,
+  addJobField,
+  jobCell,
+  listedJobs,
+  showSelectedJob,
+} from "huddle/job-choice.js";
 import { PANE, RUN, SELECTION, SUMMARY, VIEWER } from "huddle/run.js";
 import { MAX_ROWS, keyInWords, scrollFrame, table } from "huddle/tables.js";
 import {
@@ -100,7 +104,6 @@ import {
   momentText,
   paintArea,
   paintBandLegend,
-  requestRepaint,
   seek,
 } from "huddle/time.js";
 
@@ -143,8 +146,6 @@ const REFUSED = [...JOBS.keys()]
 
 const REFUSED_AT = REFUSED.map(refusedAt);
 
-/** With more jobs, the list of what can be selected would be too long. */
-const MAX_SELECTABLE = 2000;
 const UNPLACED = SUMMARY.unplaced ?? [];
 
 /** A live page has no sample of the time before the first job. */
@@ -212,6 +213,50 @@ const seriesAt = (time) =>
   approximateAt(time) ? TIME_SERIES.means : TIME_SERIES;
 
 /**
+ * How many jobs were abandoned by a time, in a run without single jobs. That is
+ * only known of its latest moment.
+ *
+ * @param {number} time
+ * @returns {number | undefined}
+ */
+function abandonedAt(time) {
+  if (!RUN.isLive) {
+    return time >= RUN.end ? SUMMARY.jobs.abandoned : undefined;
+  }
+  return time >= LEVELS.at(-1)?.at ? RUN.abandoned : undefined;
+}
+
+/**
+ * The state of a job that has arrived by a time.
+ *
+ * @param {number} job
+ * @param {number} time
+ * @returns {string}
+ */
+function stateAt(job, time) {
+  const { stays, state, givenUpAt } = JOBS[job];
+  if (stays.some(({ from, to }) => from <= time && time < to)) {
+    return "running";
+  }
+  if (stays.some(({ from }) => from > time) || (givenUpAt ?? 0) > time) {
+    return "waiting";
+  }
+  return state;
+}
+
+/**
+ * The jobs that are in a state at a time, by their arrival.
+ *
+ * @param {string} state
+ * @param {number} time
+ * @returns {number[]}
+ */
+export const jobsThatAre = (state, time) =>
+  [...Array(countUpTo(ARRIVED_AT, time)).keys()].filter(
+    (job) => stateAt(job, time) === state,
+  );
+
+/**
  * How many jobs have arrived, run, wait, were refused or abandoned, and are
  * lost. Large and live runs only know that of the last sample, or its means.
  */
@@ -230,6 +275,7 @@ function countsAt(time) {
       running,
       waiting,
       refused,
+      abandoned: abandonedAt(time),
     };
   }
   const counts = {
@@ -241,19 +287,9 @@ function countsAt(time) {
     lost: 0,
   };
   for (let job = 0; job < counts.arrived; job++) {
-    const { stays, state, givenUpAt } = JOBS[job];
-    if (stays.some(({ from, to }) => from <= time && time < to)) {
-      counts.running++;
-    } else if (
-      stays.some(({ from }) => from > time) ||
-      state === "waiting" ||
-      (givenUpAt ?? 0) > time
-    ) {
-      counts.waiting++;
-    } else if (state === "lost") {
-      counts.lost++;
-    } else if (state === "abandoned") {
-      counts.abandoned++;
+    const state = stateAt(job, time);
+    if (["running", "waiting", "lost", "abandoned"].includes(state)) {
+      counts[state]++;
     }
   }
   return counts;
@@ -533,37 +569,6 @@ function jobBand(frame) {
 
 // ---- the inspector
 
-/** The job under the pointer. */
-const POINTED = { job: null };
-
-/** What became of a job and why, for the pointer. */
-function jobTooltip(job) {
-  const { kind, state } = JOBS[job];
-  return [
-    `job ${formatNumber(job)}: ${keyInWords(state)}`,
-    `needs ${needsText(kind)}`,
-    reasonOf(job),
-  ]
-    .filter(Boolean)
-    .join("\n");
-}
-
-/**
- * The number of a job. Pointing at it tells why, and frames the nodes on the
- * map.
- */
-function jobCell(job) {
-  const cell = linkedCell(formatNumber(job), () => select({ job }));
-  const point = (isOver) => (event) => {
-    showTooltip(event, isOver ? jobTooltip(job) : "");
-    POINTED.job = isOver ? job : null;
-    requestRepaint();
-  };
-  cell.firstChild.addEventListener("pointerenter", point(true));
-  cell.firstChild.addEventListener("pointerleave", point(false));
-  return cell;
-}
-
 function inspectJob(job, time) {
   const { kind, entry, arrivesAt, state, stays } = JOBS[job];
   const auction = RUN.auctions.findIndex((one) => one.job === job);
@@ -706,6 +711,35 @@ const movesTable = (key, moves, time, first) =>
     first,
   );
 
+/**
+ * The jobs that have no place at a time: refused, abandoned and waiting ones.
+ *
+ * @param {number} time
+ * @returns {HTMLElement[]}
+ */
+function inspectUnplaced(time) {
+  const refused = REFUSED.slice(0, countUpTo(REFUSED_AT, time)).reverse();
+  const abandoned = jobsThatAre("abandoned", time).sort(
+    (one, other) => refusedAt(other) - refusedAt(one),
+  );
+  const waiting = jobsThatAre("waiting", time);
+  const lists = [
+    ["Refused last", refused, "#at", refusedAt],
+    ["Abandoned last", abandoned, "#at", refusedAt],
+    ["Waiting", waiting, "#arrived", (job) => ARRIVED_AT[job]],
+  ].filter(([, jobs]) => jobs.length > 0);
+  const hint = "Point at a job, or click it, to see why.";
+  return lists.flatMap(([title, jobs, heading, timeOf], position) => [
+    element("h3", title),
+    ...(position === 0 ? [element("p", hint, "muted small hint")] : []),
+    foldedTable(title, ["#job", "needs", heading], jobs, (job) => [
+      jobCell(job),
+      needsText(JOBS[job].kind),
+      formatDuration(timeOf(job), AXIS.end, 4),
+    ]),
+  ]);
+}
+
 function inspectAll(time) {
   const parts = [element("h3", `At ${momentText(time)}`)];
   const counts = Object.entries(countsAt(time)).map(([name, count]) => [
@@ -739,7 +773,6 @@ function inspectAll(time) {
     );
   }
   const lost = MOVES.filter((move) => move.lost <= time);
-  const refused = countUpTo(REFUSED_AT, time);
   if (lost.length > 0) {
     parts.push(element("h3", MOVED), movesTable("moves", lost.reverse(), time));
     const missed = outagesAt(time) - lost.length;
@@ -748,25 +781,8 @@ function inspectAll(time) {
       parts.push(element("p", note, "muted small"));
     }
   }
-  if (refused > 0 && !hasClients()) {
-    parts.push(
-      element("h3", "Refused last"),
-      element(
-        "p",
-        "Point at a job, or click it, to see why.",
-        "muted small hint",
-      ),
-      foldedTable(
-        "refused",
-        ["#job", "needs", "#at"],
-        REFUSED.slice(0, refused).reverse(),
-        (job) => [
-          jobCell(job),
-          needsText(JOBS[job].kind),
-          formatDuration(refusedAt(job), AXIS.end, 4),
-        ],
-      ),
-    );
+  if (!hasClients()) {
+    parts.push(...inspectUnplaced(time));
   }
   parts.push(
     element(
@@ -912,7 +928,13 @@ function showUnplaced() {
       "What was not placed",
       table(
         ["kind", `#${JOB}s`, "why"],
-        UNPLACED.map(({ kind, jobs, why }) => [kind, formatNumber(jobs), why]),
+        UNPLACED.map(({ kind, jobs, why, example_at_ms: at }) => [
+          at === undefined
+            ? kind
+            : `${kind}, for example at ${formatDuration(at * 1e3)}`,
+          formatNumber(jobs),
+          why,
+        ]),
       ),
     ),
   );
@@ -1135,15 +1157,9 @@ export const JOBS_VIEWER = {
   },
   choices: () => [
     { label: "Nodes", letter: "n", names: STAGE.names },
-    {
-      label: JOBS_TITLE,
-      letter: "j",
-      names:
-        JOBS.length <= MAX_SELECTABLE
-          ? JOBS.map((_, job) => `${JOB} ${job}`)
-          : [],
-    },
+    { label: JOBS_TITLE, letter: "j", names: listedJobs() },
   ],
+  onSelect: showSelectedJob,
   change: "Event",
   changes: () => STAGE.events.map(({ at }) => at),
   moments,
@@ -1204,6 +1220,7 @@ export const JOBS_VIEWER = {
     );
   },
   begin() {
+    addJobField();
     addChoice(
       "by",
       "Group nodes by",

@@ -3,7 +3,8 @@
 import { byId, element } from "huddle/basics.js";
 import { showExpectations } from "huddle/expectations.js";
 import { resultTable } from "huddle/folded.js";
-import { formatAmount } from "huddle/format.js";
+import { formatAmount, formatDuration } from "huddle/format.js";
+import { momentCell } from "huddle/frame.js";
 import { finalHolders, whyUnstitched } from "huddle/outcome.js";
 import { RUN, SUMMARY } from "huddle/run.js";
 import { routeText, scheduleTable } from "huddle/schedule.js";
@@ -57,7 +58,25 @@ export function showStitching() {
       element("p", "There are no request nodes.", "muted"),
     );
   }
-  byId("tables").append(...scheduleTable());
+  byId("tables").append(...splitBrainTable(), ...scheduleTable());
+}
+
+/** When request nodes had holders in several partitions. The leading view shows only one of them. */
+function splitBrainTable() {
+  const spans = SUMMARY.split_brain ?? [];
+  const rows = spans.map(({ request, holders, from_ms, until_ms }) => {
+    const from = formatDuration(from_ms * 1e3);
+    return [
+      request,
+      holders.join(", "),
+      RUN.isStill ? from : momentCell(from, from_ms * 1e3, "Go there"),
+      formatDuration(until_ms * 1e3),
+    ];
+  });
+  const total = formatDuration((SUMMARY.held_twice_ms ?? 0) * 1e3);
+  const title = `Split brain: ${total}${SUMMARY.held_twice > 0 ? " so far" : ""}; its longest cases`;
+  const headings = ["request node", "held by", "#from", "#until"];
+  return resultTable(title, headings, rows);
 }
 
 export function showConditions() {

@@ -2,7 +2,7 @@
 
 import { COLORS, build, byId, element, sumOf } from "huddle/basics.js";
 import { addChart, addLegend, addLine, addYAxis } from "huddle/charts.js";
-import { STAGE } from "huddle/cluster.js";
+import { JOBS, STAGE } from "huddle/cluster.js";
 import { foldedTable, resultTable } from "huddle/folded.js";
 import {
   counted,
@@ -12,6 +12,8 @@ import {
   formatSignificant,
 } from "huddle/format.js";
 import { afterFirstSection, definitionList } from "huddle/frame.js";
+import { jobCell } from "huddle/job-choice.js";
+import { jobsThatAre } from "huddle/jobs.js";
 import { RUN, SELECTION, SUMMARY, extendViewer } from "huddle/run.js";
 
 /**
@@ -289,11 +291,45 @@ function inspectEarnings(tile) {
   ];
 }
 
-function inspectMoney() {
+/**
+ * Whether a job still waits at the end of the run, since its last offer was too expensive.
+ *
+ * @param {number} job
+ */
+const isPricedOut = (job) =>
+  JOBS[job].state === "waiting" && (MARKET.jobs[job]?.[1] ?? null) !== null;
+
+/**
+ * Those of these jobs that wait at a time.
+ *
+ * @param {number} time
+ * @returns {HTMLElement[]}
+ */
+function inspectPricedOut(time) {
+  const jobs = jobsThatAre("waiting", time).filter(isPricedOut);
+  if (jobs.length === 0) {
+    return [];
+  }
+  const rowOf = (/** @type {number} */ job) => {
+    const [worth, refusedBid] = MARKET.jobs[job];
+    const asked = formatAmount(-(refusedBid ?? 0));
+    return [jobCell(job), worth === null ? "–" : formatAmount(worth), asked];
+  };
+  return [
+    element("h3", "Waiting, and too expensive in the end"),
+    foldedTable("priced out", ["#job", "#worth", "#last ask"], jobs, rowOf),
+  ];
+}
+
+/** @param {number} time */
+function inspectMoney(time) {
   if (SELECTION.job !== null && MARKET.jobs[SELECTION.job]) {
     return inspectDeal(SELECTION.job);
   }
-  return SELECTION.node === null ? [] : inspectEarnings(SELECTION.node);
+  if (SELECTION.node !== null) {
+    return inspectEarnings(SELECTION.node);
+  }
+  return SELECTION.job === null ? inspectPricedOut(time) : [];
 }
 
 /** Says on the first screen under which rule how much was paid. */
@@ -308,8 +344,13 @@ function showTotals() {
       ? ""
       : `; ${formatSignificant(shown(SUMMARY.mean_payment))} for a job on average${period}`;
   const refused = SUMMARY.refused.too_expensive;
-  const expensive =
-    refused > 0 ? ` Too expensive: ${counted(refused, "job")}.` : "";
+  const waiting = [...JOBS.keys()].filter(isPricedOut).length;
+  const expensive = [
+    refused > 0 ? ` Too expensive: ${counted(refused, "job")}.` : "",
+    waiting > 0
+      ? ` Too expensive, and still waiting: ${counted(waiting, "job")}.`
+      : "",
+  ].join("");
   byId("outcome")?.after(
     build("p", { id: "paid" }, `${sum}${mean}.${expensive}`),
   );
@@ -347,7 +388,7 @@ extendViewer((/** @type {any} */ viewer) => ({
   inspect: (/** @type {number} */ time) =>
     RUN.isLive
       ? [...inspectPrices(time), ...viewer.inspect(time)]
-      : afterFirstSection(viewer.inspect(time), inspectMoney()),
+      : afterFirstSection(viewer.inspect(time), inspectMoney(time)),
   begin() {
     addPriceChart();
     viewer.begin();

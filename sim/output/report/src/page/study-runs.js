@@ -131,6 +131,8 @@ const state = {
   isDescending: false,
   page: 0,
   selected: /** @type {number | null} */ (null),
+  /** What had the focus when that run was selected. */
+  opener: /** @type {Element | null} */ (null),
   /** The menu of each column that has one. */
   menus: /** @type {Map<Column, HTMLSelectElement>} */ (new Map()),
 };
@@ -280,6 +282,28 @@ function select(row) {
   const link = part("open-run", HTMLAnchorElement);
   link.hidden = RUNS.link[row] === null;
   link.href = RUNS.link_prefix + (RUNS.link[row] ?? "");
+  // The panel follows all rows of the table, which the keyboard would have to pass.
+  if (!part("selected", HTMLElement).contains(document.activeElement)) {
+    state.opener = document.activeElement;
+  }
+  part(command === "" ? "close" : "copy", HTMLElement).focus({
+    preventScroll: true,
+  });
+}
+
+/** Closes the panel. If that has the focus, it goes back to where it came from. */
+function closePanel() {
+  const panel = part("selected", HTMLElement);
+  const hadFocus = panel.contains(document.activeElement);
+  const rowButton = document.querySelector("#runs-table .selected button");
+  const opener =
+    state.opener?.isConnected && state.opener !== document.body
+      ? state.opener
+      : rowButton;
+  select(null);
+  if (hadFocus && opener instanceof HTMLElement) {
+    opener.focus({ preventScroll: true });
+  }
 }
 
 /** The clipboard API is closed to a page in a sandbox, as under `serve`. */
@@ -319,7 +343,13 @@ export function showRuns() {
   on(part("previous", HTMLElement), "click", () => showPage(state.page - 1));
   on(part("next", HTMLElement), "click", () => showPage(state.page + 1));
   on(part("copy", HTMLElement), "click", copyCommand);
-  on(part("close", HTMLElement), "click", () => select(null));
+  on(part("close", HTMLElement), "click", closePanel);
+  document.addEventListener("keydown", (event) => {
+    // In the filter, Escape clears the text.
+    if (event.key === "Escape" && (event.target !== SEARCH || !SEARCH.value)) {
+      closePanel();
+    }
+  });
   // After Back, a browser fills the controls in again, and tells none of them.
   window.addEventListener("pageshow", ({ persisted }) => {
     if (!persisted) {
