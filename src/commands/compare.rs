@@ -190,7 +190,7 @@ fn contenders_help() -> String {
          parameters, auction, gossip_interval, payment and start; a solver has its parameters. \
          Values are YAML. KEY=1..4 stands for one contender with each number from 1 to 4.\n\n[default: \
          those of {of_requests} that can run the scenario, but classic only up to \
-         {MAX_CLASSIC_PAIRS} pairs of a container node and a request node; for the jobs of a workload: \
+         200 pairs of a container node and a request node; for the jobs of a workload: \
          {of_jobs}; for a mission: {of_missions}]\n\n{}",
         lines.join("\n")
     )
