@@ -4,13 +4,13 @@ use std::sync::Arc;
 
 use huddle_sim::missions::log::MissionLog;
 use huddle_sim::missions::record::MissionSummary;
-use huddle_sim::missions::{record_at_end, record_so_far};
+use huddle_sim::missions::{Briefing, legs, record_at_end, record_so_far};
 use huddle_sim::outcome::Outcome;
 use huddle_sim::plan::Nanos;
 use huddle_sim::recorder::SavedRun;
 use huddle_sim::run::Run;
 use huddle_sim::runtime::follow::Follower;
-use serde_json::json;
+use serde_json::{Value as Json, json};
 
 use super::{LiveView, Status, update};
 use crate::micros;
@@ -42,7 +42,7 @@ impl LiveView for Mission {
         let begins = run.plan.instance.start_of_routes();
         Follower::of_world(is_paused, begins, move |snapshot| {
             let log = snapshot.sections.get::<MissionLog>();
-            let record = log.map(|log| json!(record_so_far(&run, log)));
+            let record = log.map(|log| with_legs(json!(record_so_far(&run, log)), &run, log));
             let now = now(snapshot.at, snapshot.traffic.sent);
             update(&status, |status| {
                 status.update(now, record, snapshot.is_held);
@@ -51,7 +51,10 @@ impl LiveView for Mission {
     }
 
     fn show_end(&self, outcome: &Outcome, status: &Status) {
-        let record = json!(record_at_end(outcome));
+        let mut record = json!(record_at_end(outcome));
+        if let Some(log) = outcome.sections.get() {
+            record = with_legs(record, &outcome.run, log);
+        }
         update(status, |status| {
             status.now = Some(now(outcome.ended_at, outcome.messages));
             status.set_history(record);
@@ -63,6 +66,12 @@ impl LiveView for Mission {
         let ending = json!({"mission": mission});
         update(status, |status| status.save(&saved.summary, ending, id));
     }
+}
+
+/// Adds the paths of the routes on a map to the record of a mission.
+fn with_legs(mut record: Json, run: &Run, log: &MissionLog) -> Json {
+    record["legs"] = json!(legs(Briefing::of(run), log));
+    record
 }
 
 fn now(at: Nanos, sent: u64) -> Now {

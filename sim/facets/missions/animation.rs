@@ -1,6 +1,7 @@
 //! A mission as an animated picture. It moves by SMIL, which browsers also play in an `<img>`, where
 //! scripts do not run. A viewer that does not animate shows the end.
 
+use std::collections::BTreeMap;
 use std::fmt::Write;
 
 use itertools::Itertools;
@@ -8,6 +9,8 @@ use itertools::Itertools;
 use super::record::{MissionRecord, RobotRecord};
 use crate::geometry::{Area, Point, point};
 use crate::routes::map::robot_color;
+use crate::routes::map_plot::{STREET, wall_color};
+use crate::routes::record::{Corner, Ground, MapRecord};
 use crate::style::{self, css};
 
 pub const FILE_NAME: &str = "animation.svg";
@@ -24,15 +27,55 @@ const MARGIN: f64 = 16.0;
 struct Stage {
     places: Area,
     scale: f64,
+    /// Whether `y` points down.
+    is_flipped: bool,
     ended_ms: f64,
 }
 
 impl Stage {
     fn at(&self, x: f64, y: f64) -> Point {
+        let down = if self.is_flipped {
+            y - self.places.top
+        } else {
+            self.places.bottom - y
+        };
         point(
             MARGIN + (x - self.places.left) * self.scale,
-            MARGIN + (self.places.bottom - y) * self.scale,
+            MARGIN + down * self.scale,
         )
+    }
+
+    /// The map: one path for its streets, and one for each shade of its walls.
+    fn ground(&self, ground: &Ground) -> String {
+        let outline = |corners: &[Corner]| {
+            let corners = corners.iter().map(|[x, y]| self.at(*x, *y));
+            format!(
+                "M{}",
+                corners
+                    .map(|at| format!("{:.1},{:.1}", at.x, at.y))
+                    .dedup()
+                    .join(" ")
+            )
+        };
+        let rectangle = |[left, top]: Corner, [right, bottom]: Corner| {
+            outline(&[[left, top], [right, top], [right, bottom], [left, bottom]]) + "z"
+        };
+        let mut lines: String = ground.streets.iter().map(|it| outline(it)).collect();
+        if ground.is_grid {
+            lines += &rectangle(ground.bounds[0], ground.bounds[1]);
+        }
+        let mut shades: BTreeMap<String, String> = BTreeMap::new();
+        for (from, to, share) in &ground.walls {
+            *shades.entry(css(wall_color(*share))).or_default() += &rectangle(*from, *to);
+        }
+        let mut svg = format!(
+            r#"<path d="{lines}" fill="none" stroke="{}"/>"#,
+            css(STREET)
+        );
+        for (color, walls) in shades {
+            _ = write!(svg, r#"<path d="{walls}" fill="{color}"/>"#);
+        }
+        svg
     }
 
     /// The timing and the values of an animation, from values at times of the mission. The first must
@@ -106,32 +149,41 @@ impl Stage {
     }
 }
 
-pub fn svg(mission: &MissionRecord) -> String {
-    let places = Area::of(&mission.places().map(|(x, y)| point(x, y)).collect_vec());
+pub fn svg(mission: &MissionRecord, map: Option<&MapRecord>) -> String {
+    let places = mission.places().map(|(x, y)| point(x, y));
+    let places = places.chain(map.into_iter().flat_map(MapRecord::extent));
+    let places = Area::of(&places.collect_vec());
     let scale = (WIDTH / places.width()).min(HEIGHT / places.height());
     let stage = Stage {
         places,
         scale: if scale.is_finite() { scale } else { 1.0 },
+        is_flipped: map.is_some_and(MapRecord::is_flipped),
         ended_ms: mission.ended_ms.max(1e-6),
     };
-    let Point {
-        x: right,
-        y: bottom,
-    } = stage.at(places.right, places.top) + point(MARGIN, MARGIN);
+    let size = [places.width(), places.height()];
+    let [right, bottom] = size.map(|length| MARGIN + length * stage.scale + MARGIN);
     let [paper, ink] = [style::PAPER, style::INK].map(css);
     let mut svg = format!(
         r#"<svg xmlns="http://www.w3.org/2000/svg" width="{right:.0}" height="{bottom:.0}" viewBox="0 0 {right:.0} {bottom:.0}"><title>Robots drive from task to task</title><rect width="100%" height="100%" fill="{paper}"/>"#
     );
-    for task in mission
-        .tasks
-        .iter()
-        .filter(|task| task.appears_ms <= mission.ended_ms)
-    {
+    if let Some(ground) = map.and_then(|map| map.ground.as_ref()) {
+        svg += &stage.ground(ground);
+    }
+    let tasks = mission.tasks.iter().enumerate();
+    for (number, task) in tasks.filter(|(_, task)| task.appears_ms <= mission.ended_ms) {
         let Point { x, y } = stage.at(task.x, task.y);
         let closed = css(task.done_by.map_or(style::GRID, robot_color));
         let mut fills = vec![(0.0, "none"), (task.appears_ms, ink.as_str())];
         fills.extend(task.closed_ms.map(|at| (at, closed.as_str())));
         let last = fills[fills.len() - 1].1;
+        if let Some([x, y]) = map.and_then(|map| map.destinations.get(&number)) {
+            let Point { x, y } = stage.at(*x, *y);
+            _ = writeln!(
+                svg,
+                r#"<path d="M{x:.1},{y:.1}m0,-5l5,5l-5,5l-5,-5z" fill="{last}">{}</path>"#,
+                stage.switch("fill", fills.clone())
+            );
+        }
         _ = writeln!(
             svg,
             r#"<circle cx="{x:.1}" cy="{y:.1}" r="3" fill="{last}">{}</circle>"#,

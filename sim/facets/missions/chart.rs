@@ -12,7 +12,9 @@ use crate::axis::Axis;
 use crate::geometry::{Area, Point, point};
 use crate::legend::Legend;
 use crate::plot::{Plot, wide_panel};
-use crate::routes::map::{begin_plot, draw_robot, draw_task, robot_color};
+use crate::routes::map::{draw_robot, draw_task, robot_color};
+use crate::routes::map_plot::{self, MapPlot, add_keys, add_line, draw_destination};
+use crate::routes::record::MapRecord;
 use crate::scene::Scene;
 use crate::style::{self, Color, LABEL};
 use crate::views::chart::stitching::labels::Labels;
@@ -110,22 +112,24 @@ fn trajectories(recording: &Recording, width: f64) -> Option<Scene> {
     let reading =
         "Each robot starts at its square, drives along its line, and does the tasks of its colour.";
     let (mission, mut scene) = begin(recording, width, reading)?;
-    let plot = begin_plot(&mut scene, mission.places().map(|(x, y)| point(x, y)));
+    let map = recording.sections.get::<MapRecord>();
+    let plot = MapPlot::begin(&mut scene, mission.places().map(|(x, y)| point(x, y)), map);
     for (number, robot) in mission.robots.iter().enumerate() {
         let corners = robot.trajectory.iter().map(|[_, x, y, _]| plot.at(*x, *y));
         scene.line(corners.dedup().collect_vec(), 1.3, robot_color(number));
     }
-    for task in mission
-        .tasks
-        .iter()
-        .filter(|task| task.appears_ms <= mission.ended_ms)
-    {
-        draw_task(
-            &mut scene,
-            plot.at(task.x, task.y),
-            3.0,
-            task.done_by.map(robot_color),
-        );
+    let tasks = mission.tasks.iter().enumerate();
+    let tasks = tasks.filter(|(_, task)| task.appears_ms <= mission.ended_ms);
+    for (number, task) in tasks.clone() {
+        if let Some([x, y]) = map.and_then(|map| map.destinations.get(&number)) {
+            // Many robots deliver to one place, so it has the colour of none.
+            let color = task.done_by.map(|_| style::FRAME);
+            draw_destination(&mut scene, plot.at(*x, *y), 3.0, color);
+        }
+    }
+    for (_, task) in tasks {
+        let color = task.done_by.map(robot_color);
+        draw_task(&mut scene, plot.at(task.x, task.y), 3.0, color);
     }
     for (number, robot) in mission.robots.iter().enumerate() {
         let [_, x, y, _] = robot.trajectory[0];
@@ -168,6 +172,7 @@ fn trajectories(recording: &Recording, width: f64) -> Option<Scene> {
             draw_task(scene, key.centre(), 4.0, None);
         });
     }
+    add_keys(&mut legend, map);
     // Robots that share their start can only be told apart by their colours.
     let starts = mission
         .robots
@@ -181,7 +186,7 @@ fn trajectories(recording: &Recording, width: f64) -> Option<Scene> {
             legend.add_color(&LABEL.shorten(&robot.name, 120.0), robot_color(number));
         }
     }
-    Some(heading::end(scene, None::<&str>))
+    Some(heading::end(scene, map_plot::note(map)))
 }
 
 /// Where a robot is that stands still at some time, as it does when it goes down.
@@ -200,7 +205,12 @@ fn draw_crash(scene: &mut Scene, at: Point, color: Color) {
 }
 
 /// Names each robot where it goes down, and at its start unless it shares that.
-fn draw_names(scene: &mut Scene, plot: &Plot, mission: &MissionRecord, crashes: &[(usize, Point)]) {
+fn draw_names(
+    scene: &mut Scene,
+    plot: &MapPlot,
+    mission: &MissionRecord,
+    crashes: &[(usize, Point)],
+) {
     if mission.robots.len() > MAX_NAMED {
         return;
     }
@@ -326,6 +336,8 @@ fn visits(recording: &Recording, width: f64) -> Option<Scene> {
         Area::new(from.x, from.y - 6.0, to.x.max(from.x + 1.5), to.y + 6.0)
     };
 
+    let map = recording.sections.get::<MapRecord>();
+    let is_on_map = map.is_some_and(|map| map.ground.is_some());
     for (number, robot) in robots.iter().enumerate() {
         for (from, to) in &robot.outages {
             scene.fill(
@@ -336,17 +348,20 @@ fn visits(recording: &Recording, width: f64) -> Option<Scene> {
                 style::GRID,
             );
         }
-        for (from, to) in robot
-            .trajectory
-            .iter()
-            .tuple_windows()
-            .filter(|(from, to)| from[1..] != to[1..])
-        {
-            scene.line(
-                [at(number, from[0]), at(number, to[0])],
-                2.0,
-                robot_color(number),
-            );
+        let pieces = robot.trajectory.array_windows();
+        let drives = pieces.filter(|[from, to]| from[1..] != to[1..]);
+        // On a map, a drive has thousands of corners.
+        let drives = drives
+            .map(|[from, to]| [from[0], to[0]])
+            .coalesce(|one, next| {
+                if is_on_map && one[1] == next[0] {
+                    Ok([one[0], next[1]])
+                } else {
+                    Err((one, next))
+                }
+            });
+        for drive in drives {
+            scene.line(drive.map(|time| at(number, time)), 2.0, robot_color(number));
         }
     }
     for visit in mission
@@ -356,8 +371,16 @@ fn visits(recording: &Recording, width: f64) -> Option<Scene> {
     {
         let work = bar(
             at(visit.robot, visit.started_ms.unwrap_or(visit.ended_ms)),
-            at(visit.robot, visit.ended_ms),
+            at(visit.robot, visit.left_ms.unwrap_or(visit.ended_ms)),
         );
+        if let Some(left_ms) = visit.left_ms {
+            let color = match visit.outcome {
+                VisitOutcome::Done => robot_color(visit.robot),
+                _ => style::INK,
+            };
+            let ends = [left_ms, visit.ended_ms].map(|time| at(visit.robot, time));
+            scene.line(ends, 6.0, color);
+        }
         let [for_window, for_team] = mission.waits(visit);
         if !for_window.is_empty() {
             let ends = [for_window.start, for_window.end].map(|time| at(visit.robot, time));
@@ -411,6 +434,9 @@ fn visits(recording: &Recording, width: f64) -> Option<Scene> {
         });
     }
     legend.add_color("does a task", style::FRAME);
+    if mission.visits.iter().any(|visit| visit.left_ms.is_some()) {
+        add_line(&mut legend, "carries a delivery", 6.0, style::FRAME);
+    }
     if mission
         .visits
         .iter()

@@ -10,6 +10,7 @@ mod duplicates;
 pub(crate) mod explain;
 mod invariants;
 mod keys;
+mod legs;
 mod messages;
 mod metrics;
 pub mod record;
@@ -18,6 +19,7 @@ mod screen;
 mod tables;
 mod undone;
 
+use std::cell::LazyCell;
 use std::io::{self, Write};
 use std::path::Path;
 
@@ -36,10 +38,12 @@ use huddle_record::{ReadError, Recording, Summary};
 use huddle_screen::table::Rows;
 use itertools::Itertools;
 
+pub use self::legs::legs;
 use self::messages::Messages;
 use self::record::{MissionRecord, MissionSummary};
 use crate::page::{Module, PageData, micros, modules};
 use crate::routes::map::robot_color;
+use crate::routes::record::MapRecord;
 use crate::{
     Allocation, Facet, FacetObserver, Facets, Files, Outline, Presentation, Registry, Results,
     Shown, style,
@@ -114,6 +118,7 @@ impl Results for Missions {
         let summary = results::summarise(briefing, &log, run);
         recording.summary.sections.add(&summary);
         recording.sections.insert(record_so_far(run, &log));
+        MapRecord::begin(&briefing.instance, recording);
     }
 
     fn summarise(&self, _: &Plan, outcome: &Outcome, summary: &mut Summary) {
@@ -140,8 +145,16 @@ impl Results for Missions {
         let record = explained_record(outcome, log);
         tables::write(files.folder, briefing, log, &record)?;
         write_json(&files.folder.join(MissionRecord::FILE_NAME), &record)?;
-        let animation = animation::svg(&record.since_start());
+        // Both files have the map, and a table that Python asks for needs neither.
+        let map = LazyCell::new(|| MapRecord::of(&briefing.instance));
+        MapRecord::write(files.folder, &briefing.instance, || {
+            Some(MapRecord {
+                legs: legs(briefing, log),
+                ..(*map).clone()?
+            })
+        })?;
         write_file(&files.folder.join(animation::FILE_NAME), |file| {
+            let animation = animation::svg(&record.since_start(), map.as_ref());
             file.write_all(animation.as_bytes())
         })
     }
@@ -156,7 +169,7 @@ impl Results for Missions {
             }
             recording.sections.insert(record.since_start());
         }
-        Ok(())
+        MapRecord::read(folder, recording)
     }
 }
 
@@ -209,6 +222,7 @@ impl Presentation for Missions {
         let mission = recording.sections.get::<MissionRecord>();
         data.skip(mission.map_or(0, |mission| micros(mission.start_ms)));
         data.insert("mission", &mission);
+        data.insert("map", &recording.sections.get::<MapRecord>());
         data.insert("robot_colors", &colors.collect::<Vec<_>>());
     }
 

@@ -9,11 +9,11 @@ use huddle_problem::wording::milliseconds;
 use huddle_record::{GraphNode, GraphRecord, Recording, RequestSummary, Summary, Travel};
 use itertools::Itertools;
 
+use super::map_plot::{self, MapPlot, add_keys, add_line, draw_destination};
+use super::record::{MapRecord, Stop};
 use crate::adjacency::evenly_sampled;
-use crate::axis::Axis;
 use crate::geometry::{Area, Point, point};
 use crate::legend::Legend;
-use crate::plot::Plot;
 use crate::scene::Scene;
 use crate::style::{self, Color, LABEL};
 use crate::views::chart::heading;
@@ -21,9 +21,6 @@ use crate::views::chart::headline::flaw;
 use crate::views::chart::stitching::labels::Labels;
 use crate::views::chart::stitching::positions;
 use crate::wording::{amount, count, counted};
-
-/// The greatest height of the map.
-const MAX_HEIGHT: f64 = 640.0;
 
 /// Up to this number of robots, they are named where there is space.
 const MAX_NAMED_ROBOTS: usize = 200;
@@ -88,12 +85,16 @@ fn visitors(request: &RequestSummary) -> BTreeMap<&String, Vec<&String>> {
     visitors
 }
 
-/// The chart; `None` without routes, or if the graphs were not recorded.
+/// The chart; `None` without routes or coordinates, or if the graphs were not recorded.
 pub fn compose(recording: &Recording, width: f64) -> Option<Scene> {
     let summary = &recording.summary;
     let request = summary.request();
     let routes = request.routes.as_ref()?;
     let graph = recording.graph.as_ref()?;
+    let map = recording.sections.get::<MapRecord>();
+    if map.is_some_and(|map| !map.has_coordinates) {
+        return None;
+    }
     let reading = "Each robot starts at its square and visits the tasks of its colour in order.";
     let mut scene = heading::begin_run(summary, width, &title(summary), reading);
 
@@ -108,7 +109,8 @@ pub fn compose(recording: &Recording, width: f64) -> Option<Scene> {
         .iter()
         .chain(requested.clone())
         .filter_map(place);
-    let plot = begin_plot(&mut scene, places.chain(routes.keys().filter_map(end_of)));
+    let places = places.chain(routes.keys().filter_map(end_of));
+    let plot = MapPlot::begin(&mut scene, places, map);
     let on_plot = |node: &GraphNode| place(node).map(|place| plot.at(place.x, place.y));
     let is_small = request.request_nodes.max(graph.container.len()) <= MAX_NAMED;
     let radius = if is_small { 5.0 } else { 3.0 };
@@ -121,22 +123,41 @@ pub fn compose(recording: &Recording, width: f64) -> Option<Scene> {
         is_crowded: false,
     };
 
-    draw_links(&mut scene, graph, on_plot);
+    // Links would be taken for streets.
+    let has_links = map.is_none_or(|map| map.ground.is_none());
+    if has_links {
+        draw_links(&mut scene, graph, on_plot);
+    }
     let robots = positions(graph);
     let starts = graph.container.iter().filter_map(on_plot).collect_vec();
     let tasks: indexmap::IndexMap<&String, Point> = requested
         .filter_map(|task| Some((&task.name, on_plot(task)?)))
         .collect();
+    let numbers: BTreeMap<_, _> = graph.request.iter().map(|it| &it.name).zip(0..).collect();
+    let destination = |task: &String| {
+        let [x, y] = map?.destinations.get(numbers.get(task)?)?;
+        Some(plot.at(*x, *y))
+    };
     for (robot, route) in routes {
         let end = end_of(robot).map(|end| plot.at(end.x, end.y));
         let Some(&robot) = robots.get(robot.as_str()) else {
             continue;
         };
-        let stops = route.iter().filter_map(|task| tasks.get(task).copied());
-        let corners = on_plot(&graph.container[robot]).into_iter().chain(stops);
-        for (from, to) in corners.chain(end).tuple_windows() {
-            draw_leg(&mut scene, [from, to], radius, robot_color(robot));
-            labels.stitches.push([from, to]);
+        let start = on_plot(&graph.container[robot]);
+        let mut stops = Vec::from_iter(start.map(|at| (Stop::Start(robot), at)));
+        for task in route {
+            if let Some((at, number)) = tasks.get(task).zip(numbers.get(task)) {
+                stops.push((Stop::Task(*number), *at));
+                stops.extend(destination(task).map(|at| (Stop::Destination(*number), at)));
+            }
+        }
+        stops.extend(end.map(|at| (Stop::End(robot), at)));
+        for [from, to] in stops.array_windows() {
+            let path = map.and_then(|map| map.legs.get(from.0, to.0));
+            let corners = path.map_or_else(|| vec![from.1, to.1], |path| plot.line(path));
+            let is_loaded = matches!(to.0, Stop::Destination(_));
+            draw_leg(&mut scene, &corners, radius, is_loaded, robot_color(robot));
+            labels.stitches.extend(corners.array_windows::<2>());
         }
         if let Some(end) = end {
             // It frames the square of a robot that starts there.
@@ -153,6 +174,13 @@ pub fn compose(recording: &Recording, width: f64) -> Option<Scene> {
             Some([robot]) => robots.get(robot.as_str()).copied().map(robot_color),
             Some(_) => Some(style::INK),
         };
+        if let Some(to) = destination(name) {
+            if color.is_none() {
+                scene.dashes([*at, to], 2.0, 0.8, style::MUTED);
+            }
+            draw_destination(&mut scene, to, radius, color);
+            labels.taken.push(Area::around(to, radius + 2.5));
+        }
         draw_task(&mut scene, *at, radius, color);
         labels.taken.push(Area::around(*at, radius));
     }
@@ -182,29 +210,8 @@ pub fn compose(recording: &Recording, width: f64) -> Option<Scene> {
         scene.text(&name, label.area.centre(), face.centred());
     }
 
-    draw_legend(&mut scene, request);
-    Some(heading::end(scene, None::<&str>))
-}
-
-/// Adds a plot that holds these places, with the same scale on both axes.
-pub(crate) fn begin_plot(scene: &mut Scene, places: impl Iterator<Item = Point>) -> Plot {
-    let places = Area::of(&places.collect_vec());
-    let extent = places.width().max(places.height());
-    let places = places.grown(if extent > 0.0 { extent * 0.06 } else { 1.0 });
-    let width = scene.inner_width() - 80.0;
-    let scale = (width / places.width()).min(MAX_HEIGHT / places.height());
-
-    let row = scene.row(places.height() * scale + 8.0);
-    let left = row.left + 68.0 + (width - places.width() * scale) / 2.0;
-    let right = left + places.width() * scale;
-    let plot = Plot::new(
-        scene,
-        Area::new(left, row.top + 8.0, right, row.bottom),
-        Axis::over([places.left, places.right]).titled("x"),
-        Axis::over([places.top, places.bottom]),
-    );
-    scene.height = plot.draw_axis_below(scene);
-    plot
+    draw_legend(&mut scene, request, map, has_links);
+    Some(heading::end(scene, map_plot::note(map)))
 }
 
 fn draw_links(scene: &mut Scene, graph: &GraphRecord, at: impl Fn(&GraphNode) -> Option<Point>) {
@@ -218,16 +225,34 @@ fn draw_links(scene: &mut Scene, graph: &GraphRecord, at: impl Fn(&GraphNode) ->
 
 /// Draws a line with an arrowhead, if it is long enough for one. That is past the middle, so that it
 /// does not cover the one of a leg that leads straight back.
-fn draw_leg(scene: &mut Scene, [from, to]: [Point; 2], size: f64, color: Color) {
-    scene.line([from, to], size * 0.45, color);
-    let length = (to - from).length();
-    if length > 6.0 * size {
-        let along = (to - from) * (size / length);
-        let aside = point(-along.y, along.x) * 0.85;
-        let middle = from + (to - from) * 0.62;
-        let back = middle - along;
-        scene.polygon([middle + along, back + aside, back - aside], color);
+fn draw_leg(scene: &mut Scene, corners: &[Point], size: f64, is_loaded: bool, color: Color) {
+    scene.line(corners, leg_width(size, is_loaded), color);
+    let pieces = || {
+        corners
+            .array_windows()
+            .map(|[from, to]| (*from, *to - *from))
+    };
+    let length: f64 = pieces().map(|(_, step)| step.length()).sum();
+    if length <= 6.0 * size {
+        return;
     }
+    let mut share = 0.62;
+    for (from, step) in pieces() {
+        let own = step.length() / length;
+        if share < own {
+            let along = step * (size / step.length());
+            let aside = point(-along.y, along.x) * if is_loaded { 1.2 } else { 0.85 };
+            let middle = from + step * (share / own);
+            let back = middle - along;
+            return scene.polygon([middle + along, back + aside, back - aside], color);
+        }
+        share -= own;
+    }
+}
+
+/// The leg of a delivery is twice as wide as others.
+fn leg_width(size: f64, is_loaded: bool) -> f64 {
+    size * if is_loaded { 0.9 } else { 0.45 }
 }
 
 /// Draws a disc in the colour of its robot, or a ring.
@@ -249,7 +274,12 @@ fn draw_end(scene: &mut Scene, at: Point, radius: f64, color: Color) {
     scene.fill(Area::around(at, radius - 1.8), style::PAPER);
 }
 
-fn draw_legend(scene: &mut Scene, request: &RequestSummary) {
+fn draw_legend(
+    scene: &mut Scene,
+    request: &RequestSummary,
+    map: Option<&MapRecord>,
+    has_links: bool,
+) {
     let above = scene.row(4.0);
     let mut legend = Legend::below(scene, above);
     legend.add("robot", 12.0, |scene, key| {
@@ -274,8 +304,16 @@ fn draw_legend(scene: &mut Scene, request: &RequestSummary) {
             draw_task(scene, key.centre(), 5.0, None);
         });
     }
-    legend.add("link", 28.0, |scene, key| {
-        let y = key.centre().y;
-        scene.line([point(key.left, y), point(key.right, y)], 1.0, LINK);
-    });
+    if map.is_some_and(|map| !map.destinations.is_empty()) {
+        add_line(
+            &mut legend,
+            "carries a delivery",
+            leg_width(4.0, true),
+            style::FRAME,
+        );
+    }
+    add_keys(&mut legend, map);
+    if has_links {
+        add_line(&mut legend, "link", 1.0, LINK);
+    }
 }

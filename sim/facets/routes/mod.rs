@@ -5,21 +5,30 @@
 pub mod explanation;
 pub(crate) mod limits;
 pub mod map;
+pub(crate) mod map_plot;
 mod metrics;
+mod planned_legs;
+pub mod record;
 mod schedule;
 mod screen;
 pub mod summary;
+
+use std::io;
+use std::path::Path;
 
 use huddle_chart::Chart;
 use huddle_problem::metric::Section;
 use huddle_problem::outcome::{Holdings, Outcome};
 use huddle_problem::plan::Plan;
 use huddle_problem::run::Run;
-use huddle_record::{Recording, Summary};
+use huddle_record::{ReadError, Recording, Summary};
 use huddle_screen::table::Rows;
 
-use crate::page::{Module, modules};
-use crate::{Facet, Keys, Presentation, Results, Shown};
+use self::planned_legs::legs_at_end;
+pub use self::planned_legs::legs_so_far;
+use self::record::MapRecord;
+use crate::page::{Module, PageData, modules};
+use crate::{Facet, Files, Keys, Presentation, Results, Shown};
 
 /// A map of robots, tasks and routes.
 pub const MAP: Chart = Chart::new("routes", map::compose);
@@ -55,6 +64,7 @@ impl Results for Routes {
         let plan = &run.plan;
         let routes = summary::by_name(&plan.instance, &Holdings::default());
         recording.summary.request_mut().routes = routes;
+        MapRecord::begin(&plan.instance, recording);
     }
 
     fn summarise(&self, _: &Plan, outcome: &Outcome, summary: &mut Summary) {
@@ -72,6 +82,21 @@ impl Results for Routes {
             travel.makespan_ms = None;
         }
     }
+
+    fn write(&self, _: &Plan, outcome: &Outcome, _: &Summary, files: &Files) -> io::Result<()> {
+        let request = outcome.request();
+        MapRecord::write(files.folder, &request.problem, || {
+            let changes = &request.time_series.routes;
+            Some(MapRecord {
+                legs: legs_at_end(&request.problem, &request.holdings, changes),
+                ..MapRecord::of(&request.problem)?
+            })
+        })
+    }
+
+    fn read(&self, folder: &Path, recording: &mut Recording) -> Result<(), ReadError> {
+        MapRecord::read(folder, recording)
+    }
 }
 
 impl Presentation for Routes {
@@ -85,7 +110,13 @@ impl Presentation for Routes {
         &[MAP, SCHEDULE]
     }
 
+    fn page_data(&self, recording: &Recording, data: &mut PageData) {
+        if let Some(map) = recording.sections.get::<MapRecord>() {
+            data.insert("map", map);
+        }
+    }
+
     fn modules(&self) -> &'static [Module] {
-        modules!["routes.js", "schedule.js"]
+        modules!["ground.js", "routes.js", "schedule.js"]
     }
 }

@@ -67,7 +67,8 @@ pub fn compose(recording: &Recording, width: f64) -> Option<Scene> {
 
     let waits = visits().any(|visit| visit.arrives_s < visit.starts_s);
     let has_windows = visits().any(|visit| visit.latest_s.is_some());
-    draw_legend(&mut scene, waits, has_windows);
+    let delivers = visits().any(|visit| visit.leaves_s.is_some());
+    draw_legend(&mut scene, waits, delivers, has_windows);
     let all = request.schedules.len();
     let note = (all > MAX_ROWS).then(|| {
         format!(
@@ -112,7 +113,12 @@ impl Row<'_> {
         for visit in visits {
             // A task that takes no time is still a mark.
             let left = self.x(visit.starts_s);
-            let right = self.x(visit.ends_s).max(left + 3.0);
+            let right = self.x(visit.leaves_s.unwrap_or(visit.ends_s));
+            let right = right.max(left + 3.0);
+            if let Some(leaves_s) = visit.leaves_s {
+                let ends = [at(leaves_s), at(visit.ends_s)];
+                scene.line(ends, self.half_height, self.color);
+            }
             let top = self.y - self.half_height;
             let bar = Area::new(left, top, right, self.y + self.half_height);
             scene.fill(bar, self.color);
@@ -145,7 +151,7 @@ fn draw_window(scene: &mut Scene, [left, right]: [f64; 2], y: f64, is_cut_off: b
     scene.line(corners.map(|(x, y)| point(x, y)), 0.8, style::INK);
 }
 
-fn draw_legend(scene: &mut Scene, waits: bool, has_windows: bool) {
+fn draw_legend(scene: &mut Scene, waits: bool, delivers: bool, has_windows: bool) {
     let across = |key: Area| [key.left, key.right].map(|x| point(x, key.centre().y));
     let above = scene.row(4.0);
     let mut legend = Legend::below(scene, above);
@@ -158,6 +164,11 @@ fn draw_legend(scene: &mut Scene, waits: bool, has_windows: bool) {
         });
     }
     legend.add_color("does a task", style::FRAME);
+    if delivers {
+        legend.add("carries a delivery", 28.0, |scene, key| {
+            scene.line(across(key), 6.0, style::FRAME);
+        });
+    }
     if has_windows {
         legend.add("when the task may start", 28.0, |scene, key| {
             draw_window(scene, [key.left, key.right], key.centre().y + 2.0, false);

@@ -26,6 +26,11 @@ pub fn schedules(instance: &Instance, holdings: &Holdings) -> IndexMap<String, V
         task: instance.request.name(visit.task.request).to_owned(),
         arrives_s: seconds(visit.arrives),
         starts_s: seconds(visit.starts),
+        leaves_s: visit
+            .task
+            .destination
+            .is_some()
+            .then(|| seconds(visit.leaves())),
         ends_s: seconds(visit.ends()),
         earliest_s: seconds(visit.task.earliest),
         latest_s: visit.task.latest.map(seconds),

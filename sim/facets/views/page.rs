@@ -27,7 +27,7 @@ pub(super) fn data(recording: &Recording) -> Value {
     let mut graph = recording
         .graph
         .as_ref()
-        .map(|graph| Graph::of(graph, &recording.summary));
+        .map(|graph| Graph::of(graph, &recording.summary, recording.sections.get()));
     let summary = &recording.summary;
     let series = recording.time_series.as_ref();
     let history = History::new(recording);

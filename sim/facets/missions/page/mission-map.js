@@ -14,18 +14,28 @@ import {
   writeText,
 } from "huddle/canvas.js";
 import {
+  MAP,
+  legsOf,
+  paintDestination,
+  paintGround,
+  paintLegs,
+  stopsOf,
+} from "huddle/ground.js";
+import {
   HAS_TEAMS,
   MISSION,
   duplicates,
+  isCarrying,
   isDown,
   linksAt,
   micros,
   placeAt,
-  routeAt,
+  planAt,
   tasksAt,
   teamText,
+  trailOf,
 } from "huddle/mission.js";
-import { RUN, SELECTION } from "huddle/run.js";
+import { RUN, SELECTION, nextMark } from "huddle/run.js";
 import { CLOCK } from "huddle/time.js";
 import { ZOOM, tallestMap, zoomed } from "huddle/zoom.js";
 
@@ -43,13 +53,21 @@ const HALO = 15;
 /** The share of a cut link that is left at each end. */
 const STUB = 0.3;
 
+/** The rows of a grid go down, as in its file. */
+const UP = MAP.ground?.is_grid ? -1 : 1;
+
 /** The lowest and the highest x, and the same of y. */
 const bounds = () =>
   [0, 1].map((axis) =>
     [
+      // No robot leaves a map.
+      ...(MAP.ground?.bounds.map((it) => it[axis]) ?? []),
       ...MISSION.robots.flatMap(({ trajectory }) =>
-        trajectory.map((it) => it[axis + 1]),
+        trajectory
+          .slice(0, MAP.ground ? 1 : Infinity)
+          .map((it) => it[axis + 1]),
       ),
+      ...Object.values(MAP.destinations).map((it) => it[axis]),
       ...MISSION.tasks.map(({ x, y }) => [x, y][axis]),
     ].reduce(
       ([low, high], it) => [Math.min(low, it), Math.max(high, it)],
@@ -73,7 +91,7 @@ const LAYOUT = {
 /** @param {number[]} place */
 function onCanvas([x, y]) {
   const { width, height, scale, origin } = LAYOUT;
-  const at = [origin[0] + x * scale, origin[1] - y * scale];
+  const at = [origin[0] + x * scale, origin[1] - UP * y * scale];
   return zoomed(at, [width / 2, height / 2]);
 }
 
@@ -96,7 +114,7 @@ function fit(canvas) {
   const height = Math.max((north - south) * scale + 2 * BORDER, 190);
   const origin = [
     (width - (west + east) * scale) / 2,
-    (height + (south + north) * scale) / 2,
+    (height + UP * (south + north) * scale) / 2,
   ];
   Object.assign(LAYOUT, { width, height, ended_ms, scale, origin });
   canvas.style.height = `${Math.round(height)}px`;
@@ -108,35 +126,49 @@ function fit(canvas) {
  */
 function paintTasks(context, time) {
   const size = MISSION.tasks.length > 100 ? 3 : 4.5;
-  LAYOUT.tasks = tasksAt(time).map(({ state, holders, present }, task) => {
-    if (state === "not there yet") {
-      return null;
-    }
-    const at = siteOf(task);
-    const reach = present.length > 0 ? HALO : REACH;
-    if (present.length > 0) {
-      withOpacity(context, state === "in work" ? 0.8 : 0.3, () =>
-        paintDisc(context, at, HALO, RUN.robot_colors[present[0]]),
-      );
-    }
-    if (state === "done") {
-      paintDisc(context, at, size * 0.55, COLORS.frame);
-    } else if (state === "expired") {
-      paintRing(context, at, size, COLORS.bad, 1.5);
-    } else if (holders.length === 0) {
-      paintRing(context, at, size, COLORS.ink, 1.2);
-    } else {
-      const color =
-        holders.length > MISSION.tasks[task].robots
-          ? COLORS.ink
-          : RUN.robot_colors[holders[0]];
-      paintDisc(context, at, size, color);
-    }
-    if (SELECTION.request === task) {
-      paintRing(context, at, reach + 3, COLORS.dot, 2);
-    }
-    return { at, reach };
-  });
+  LAYOUT.tasks = tasksAt(time).map(
+    ({ state, holders, present, carrier }, task) => {
+      if (state === "not there yet") {
+        return null;
+      }
+      const at = carrier === null ? siteOf(task) : LAYOUT.robots[carrier];
+      const robot = carrier ?? present.at(0);
+      const reach = robot === undefined ? REACH : HALO;
+      if (robot !== undefined) {
+        withOpacity(context, state === "in work" ? 0.8 : 0.3, () =>
+          paintDisc(context, at, HALO, RUN.robot_colors[robot]),
+        );
+      }
+      const to = MAP.destinations[task] && onCanvas(MAP.destinations[task]);
+      if (
+        to &&
+        (!["done", "expired"].includes(state) || SELECTION.request === task)
+      ) {
+        const color = RUN.robot_colors[carrier ?? holders[0]] ?? COLORS.paper;
+        paintDestination(context, to, size + 2, color);
+      }
+      if (state === "done") {
+        paintDisc(context, at, size * 0.55, COLORS.frame);
+      } else if (state === "expired") {
+        paintRing(context, at, size, COLORS.bad, 1.5);
+      } else if (holders.length === 0) {
+        paintRing(context, at, size, COLORS.ink, 1.2);
+      } else {
+        const color =
+          holders.length > MISSION.tasks[task].robots
+            ? COLORS.ink
+            : RUN.robot_colors[holders[0]];
+        paintDisc(context, at, size, color);
+      }
+      if (SELECTION.request === task) {
+        paintRing(context, at, reach + 3, COLORS.dot, 2);
+        if (to) {
+          paintRing(context, to, REACH + 3, COLORS.dot, 2);
+        }
+      }
+      return { at, reach };
+    },
+  );
 }
 
 /**
@@ -166,15 +198,8 @@ function paintTeams(context, time) {
 function paintSelected(context, robot, time) {
   const at = LAYOUT.robots[robot];
   const scale = LAYOUT.scale * ZOOM.zoom;
-  const passed = MISSION.robots[robot].trajectory.filter(
-    ([since]) => micros(since) <= time,
-  );
-  paintLines(
-    context,
-    [[...passed.map(([, ...place]) => onCanvas(place)), at]],
-    COLORS.muted,
-    1,
-  );
+  const trail = trailOf(MISSION.robots[robot], 0, time).map(onCanvas);
+  paintLines(context, [trail], COLORS.muted, 1);
   paintRing(context, at, (MISSION.range ?? 0) * scale, COLORS.muted, 1, [6, 4]);
   paintRing(context, at, MISSION.sensing * scale, COLORS.muted, 1, [1, 3]);
 }
@@ -253,6 +278,42 @@ function paintLinks(context, time) {
 }
 
 /**
+ * The way that a robot has before it, through all tasks of its route.
+ *
+ * @param {number} number Of the robot.
+ * @param {number} time
+ * @param {boolean} isLoaded Whether it has picked up the first of them.
+ */
+function plannedLegs(number, time, isLoaded) {
+  const robot = MISSION.robots[number];
+  const plan = planAt(robot, time);
+  const stops = stopsOf(plan.tasks, siteOf, onCanvas).slice(isLoaded ? 1 : 0);
+  const here = { key: `r${number}.${plan.number}`, at: LAYOUT.robots[number] };
+  const legs = legsOf([here, ...stops], onCanvas);
+  if (!MAP.ground || legs.length === 0) {
+    return legs;
+  }
+  // For as long as a robot keeps a route, it drives the way that it has planned.
+  const [first] = legs;
+  const visit = MISSION.visits.find(
+    (it) =>
+      it.robot === number &&
+      it.task === plan.tasks[0] &&
+      micros(it.arrived_ms) <= plan.until &&
+      time <= micros(it.ended_ms),
+  );
+  if (visit && !isLoaded) {
+    const until = Math.max(time, micros(visit.arrived_ms));
+    first.corners = trailOf(robot, time, until).map(onCanvas);
+    first.isMissing = false;
+  } else if (!first.isMissing) {
+    const trail = trailOf(robot, time, Math.max(time, plan.until));
+    first.corners = [...trail.map(onCanvas), ...first.corners];
+  }
+  return legs;
+}
+
+/**
  * @param {HTMLCanvasElement} canvas
  * @param {number} time
  * @param {number} span For so long, a ring spreads from a duplicate visit.
@@ -264,15 +325,16 @@ export function paintMap(canvas, time, span) {
   fit(canvas);
   const { context } = prepareCanvas(canvas);
   LAYOUT.robots = MISSION.robots.map((robot) => onCanvas(placeAt(robot, time)));
-  MISSION.robots.forEach((robot, number) => {
-    const corners = [
-      LAYOUT.robots[number],
-      ...routeAt(robot, time).map(siteOf),
-    ];
+  paintGround(context, onCanvas);
+  const carried = new Set(
+    MISSION.visits.filter((it) => isCarrying(it, time)).map((it) => it.robot),
+  );
+  MISSION.robots.forEach((_, number) => {
+    const legs = plannedLegs(number, time, carried.has(number));
     withOpacity(
       context,
       SELECTION.node === null || SELECTION.node === number ? 0.8 : 0.2,
-      () => paintLines(context, [corners], RUN.robot_colors[number], 1.5),
+      () => paintLegs(context, legs, RUN.robot_colors[number], 1.5),
     );
   });
   // Robots that head for one task have their routes along their link.
@@ -327,20 +389,12 @@ function marksAt(x, y) {
 }
 
 /**
- * The robot or the task that a click on a point of the canvas selects. Where
- * marks cover each other, each click goes on to the next.
+ * The robot or the task that a click on a point of the canvas selects.
  *
  * @param {number} x
  * @param {number} y
  */
-export function hit(x, y) {
-  const marks = marksAt(x, y);
-  const selected = marks.findIndex(
-    ({ node, request }) =>
-      node === SELECTION.node || request === SELECTION.request,
-  );
-  return marks[(selected + 1) % marks.length] ?? null;
-}
+export const hit = (x, y) => nextMark(marksAt(x, y));
 
 /** @param {Mark} mark */
 export function tooltip({ node, request = 0 }) {

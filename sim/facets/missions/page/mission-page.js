@@ -28,12 +28,14 @@ import {
   showChangeButtons,
   statusText,
 } from "huddle/frame.js";
+import { HAS_DELIVERIES, MAP, mapNote } from "huddle/ground.js";
 import { hit, paintMap, tooltip } from "huddle/mission-map.js";
 import {
   HAS_TEAMS,
   MISSION,
   duplicates,
   hasStarted,
+  isCarrying,
   isDown,
   isUnderWay,
   linksAt,
@@ -152,7 +154,7 @@ function outcomeText(visit, time) {
     return visit.outcome.replace("_", " ");
   }
   if (hasStarted(visit, time)) {
-    return "at work";
+    return isCarrying(visit, time) ? "carries it" : "at work";
   }
   const { robots, opens_ms: opens } = MISSION.tasks[visit.task];
   return robots > 1 && micros(opens) <= time
@@ -272,12 +274,12 @@ function channelNote(time) {
   if (!row) {
     return [];
   }
-  const until = micros(
-    MISSION.channel?.[rows.length]?.time_ms ?? MISSION.ended_ms,
-  );
-  const text =
-    `From ${clockText(micros(row.time_ms))} to ${clockText(until)}, the channel is busy for up to ` +
-    `${formatPercent(row.busiest)} of the time, and collisions destroy ${counted(row.collisions, "message")}.`;
+  const until = MISSION.channel?.[rows.length]?.time_ms ?? MISSION.ended_ms;
+  const state =
+    row.busiest === 0
+      ? "silent"
+      : `busy for up to ${formatPercent(row.busiest)} of the time, and collisions destroy ${counted(row.collisions, "message")}`;
+  const text = `In this interval of ${formatDuration(micros(until - row.time_ms))}, the channel is ${state}.`;
   return [element("p", text, "muted small")];
 }
 
@@ -450,12 +452,12 @@ function spansOf(visit) {
     },
   ].filter(({ from, to }) => from < to);
   if (visit.started_ms !== null) {
-    spans.push({
-      from: started,
-      to: ended,
-      name,
-      color: RUN.robot_colors[visit.robot],
-    });
+    const color = RUN.robot_colors[visit.robot];
+    const left = micros(visit.left_ms ?? visit.ended_ms);
+    spans.push({ from: started, to: left, name, color });
+    if (left < ended) {
+      spans.push({ from: left, to: ended, name: `carries ${name}`, color });
+    }
   }
   return spans;
 }
@@ -493,6 +495,17 @@ function legendTexts() {
     "A task is a ring while nobody holds it, a disc in the colour of its holder, dark if it is held twice, and a dot once it is done.",
     "Red crosses are duplicate visits, and red rings are expired tasks. A halo is a task at which a robot waits or works.",
   ];
+  if (MAP.ground) {
+    const what = MAP.ground.is_grid
+      ? "Grey cells are blocked"
+      : "Grey lines are streets";
+    texts.push(`${what}; they do not stop the radio. ${mapNote()}`);
+  }
+  if (HAS_DELIVERIES) {
+    texts.push(
+      "A diamond is the destination of a delivery, and a wide line the way there. Its halo travels with the robot that carries it.",
+    );
+  }
   if (MISSION.cuts) {
     texts.push(
       "Two red stubs are a link that is cut, between robots in range.",

@@ -28,6 +28,7 @@ import { RUN } from "huddle/run.js";
  * @property {number} robot
  * @property {number} arrived_ms
  * @property {number | null} started_ms
+ * @property {number | null} [left_ms] When it sets off with a delivery.
  * @property {number} ended_ms
  * @property {string} outcome
  * @property {boolean} [is_under_way] Whether it outlasts the record.
@@ -104,6 +105,7 @@ export function windowWaitEnds(visit) {
 export function moments() {
   const all = [
     ...MISSION.progress.map((row) => row.time_ms),
+    ...MISSION.visits.flatMap((it) => it.left_ms ?? []),
     ...MISSION.visits.flatMap((it) => [
       it.arrived_ms,
       it.started_ms,
@@ -170,11 +172,53 @@ export function placeAt({ trajectory }, time) {
 }
 
 /**
+ * The corners of the trajectory of a robot between two times, with both ends.
+ *
+ * @param {Robot} robot
+ * @param {number} from
+ * @param {number} until
+ */
+export function trailOf(robot, from, until) {
+  const [first, last] = [from, until].map((time) =>
+    positionAt(robot.trajectory, time, ([at]) => at),
+  );
+  const corners = robot.trajectory.slice(first + 1, last + 1);
+  return [
+    placeAt(robot, from),
+    ...corners.map(([, ...place]) => place),
+    placeAt(robot, until),
+  ];
+}
+
+/**
+ * The route of a robot at a time, its position among all its routes, and until
+ * when it has it.
+ *
  * @param {Robot} robot
  * @param {number} time
  */
-export const routeAt = ({ routes }, time) =>
-  routes[positionAt(routes, time, ([at]) => at)]?.[1] ?? [];
+export function planAt({ routes }, time) {
+  const number = positionAt(routes, time, ([at]) => at);
+  const until = micros(routes[number + 1]?.[0] ?? MISSION.ended_ms);
+  return { tasks: routes[number]?.[1] ?? [], number, until };
+}
+
+/**
+ * @param {Robot} robot
+ * @param {number} time
+ */
+export const routeAt = (robot, time) => planAt(robot, time).tasks;
+
+/**
+ * Whether the robot of a visit is on its way with a delivery.
+ *
+ * @param {Visit} visit
+ * @param {number} time
+ */
+export const isCarrying = (visit, time) =>
+  typeof visit.left_ms === "number" &&
+  micros(visit.left_ms) <= time &&
+  isUnderWay(visit, time);
 
 /**
  * @param {Robot} robot
@@ -219,8 +263,8 @@ export function linksAt(time) {
 }
 
 /**
- * The state of each task, the robots that have it on their routes, and those
- * that are there.
+ * The state of each task, the robots that have it on their routes, those that
+ * are there, and the one that carries it.
  *
  * @param {number} time
  */
@@ -234,10 +278,16 @@ export function tasksAt(time) {
       state,
       holders: /** @type {number[]} */ ([]),
       present: /** @type {number[]} */ ([]),
+      carrier: /** @type {number | null} */ (null),
     };
   });
   for (const visit of MISSION.visits) {
-    if (isUnderWay(visit, time)) {
+    if (isCarrying(visit, time)) {
+      Object.assign(tasks[visit.task], {
+        state: "carried",
+        carrier: visit.robot,
+      });
+    } else if (isUnderWay(visit, time)) {
       tasks[visit.task].present.push(visit.robot);
       if (hasStarted(visit, time)) {
         tasks[visit.task].state = "in work";

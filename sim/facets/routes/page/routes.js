@@ -13,10 +13,18 @@ import {
   writeText,
 } from "huddle/canvas.js";
 import { GRAPH, HISTORY, REQUESTS } from "huddle/data.js";
+import {
+  MAP,
+  legsOf,
+  paintDestination,
+  paintLegs,
+  stopsOf,
+} from "huddle/ground.js";
 import { entryOf, isOutcomeAt } from "huddle/outcome.js";
 import {
   PLACES,
   endPosition,
+  mapPosition,
   radiusOf,
   screenPosition,
   taskPosition,
@@ -56,25 +64,30 @@ export function routeAt(place, time) {
 /** Paints one moment. A new route stays highlighted for `span` microseconds. */
 export function paintRoutes(context, time, span) {
   const claimants = REQUESTS.map(() => []);
-  context.lineJoin = "round";
   PLACES.forEach((_, place) => {
     const { tasks, since } = routeAt(place, time);
-    const line = [screenPosition(place), ...tasks.map(taskPosition)];
+    const stops = [
+      { key: `r${place}`, at: screenPosition(place) },
+      ...stopsOf(tasks, taskPosition, mapPosition),
+    ];
+    const legs = legsOf(stops, mapPosition);
     const color = GRAPH.route_colors[place];
     const isSelected =
       place === SELECTION.node || tasks.includes(SELECTION.request);
     // A robot that never sets off stays where it is.
     const end = tasks.length > 0 ? endPosition(place) : null;
-    const lastLeg = end ? [[line.at(-1), end]] : [];
+    const lastLeg = end
+      ? legsOf([stops.at(-1), { key: `e${place}`, at: end }], mapPosition)
+      : [];
     if (isSelected || (IS_SMALL && time - since < span)) {
-      withOpacity(context, 0.3, () =>
-        paintLines(context, [line, ...lastLeg], color, 8),
-      );
+      const lines = [...legs, ...lastLeg].map((leg) => leg.corners);
+      context.lineJoin = "round";
+      withOpacity(context, 0.3, () => paintLines(context, lines, color, 8));
     }
     const wide = IS_SMALL ? 2.4 : 1.4;
-    paintLines(context, [line], color, wide);
+    paintLegs(context, legs, color, wide);
     if (end) {
-      paintLines(context, lastLeg, color, wide, LAST_LEG_DASH);
+      paintLegs(context, lastLeg, color, wide, LAST_LEG_DASH);
       paintEnd(context, end, endRadius(place), color);
     }
     for (const task of tasks) {
@@ -85,22 +98,59 @@ export function paintRoutes(context, time, span) {
 
   const selected =
     SELECTION.node === null ? [] : routeAt(SELECTION.node, time).tasks;
-  useFont(context, 400, 12, "center");
   claimants.forEach((colors, task) => {
     const at = taskPosition(task);
+    const to = destinationOf(task);
+    if (to) {
+      paintDestination(context, to, TASK_RADIUS + 2, colors[0] ?? COLORS.paper);
+      if (task === SELECTION.request) {
+        paintRing(context, to, TASK_RADIUS + 6, COLORS.ink, 2);
+      }
+    }
     paintTask(context, at, TASK_RADIUS, colors);
     if (task === SELECTION.request) {
       paintRing(context, at, TASK_RADIUS + 6, COLORS.ink, 2);
     }
-    const stop = selected.indexOf(task) + 1;
-    if (IS_SMALL || stop > 0 || task === SELECTION.request) {
-      const [x, y] = at;
-      const above = y - TASK_RADIUS - 10;
-      const { name } = REQUESTS[task];
-      const text = stop > 0 ? `${stop}. ${name}` : name;
-      writeText(context, text, x, above, COLORS.ink, COLORS.paper);
-    }
   });
+  paintNames(context, selected);
+}
+
+/**
+ * Names tasks where there is space, the selected ones first. On a map, several
+ * often share a node.
+ *
+ * @param {CanvasRenderingContext2D} context
+ * @param {number[]} route That of the selected robot.
+ */
+function paintNames(context, route) {
+  useFont(context, 400, 12, "center");
+  const tasks = new Set([
+    ...(SELECTION.request === null ? [] : [SELECTION.request]),
+    ...route,
+    ...(IS_SMALL ? REQUESTS.keys() : []),
+  ]);
+  const written = [];
+  for (const task of tasks) {
+    const [x, y] = taskPosition(task);
+    const stop = route.indexOf(task) + 1;
+    const { name } = REQUESTS[task];
+    const text = stop > 0 ? `${stop}. ${name}` : name;
+    const half = context.measureText(text).width / 2;
+    const isCovered = written.some(
+      (it) => Math.abs(it.x - x) < it.half + half && Math.abs(it.y - y) < 11,
+    );
+    if (!isCovered) {
+      written.push({ x, y, half });
+      writeText(
+        context,
+        text,
+        x,
+        y - TASK_RADIUS - 10,
+        COLORS.ink,
+        COLORS.paper,
+      );
+    }
+  }
 }
 
 /** The places by their coordinates. */
@@ -145,9 +195,27 @@ export function paintTask(context, at, radius, colors) {
   }
 }
 
-/** The task at a point of the picture; -1 if there is none. */
-export const taskAt = (x, y) =>
-  REQUESTS.findIndex((_, task) => {
-    const [across, down] = taskPosition(task);
-    return Math.hypot(across - x, down - y) <= TASK_RADIUS + 3;
-  });
+/**
+ * Where a delivery goes, on the screen; undefined for any other task.
+ *
+ * @param {number} task
+ */
+const destinationOf = (task) =>
+  MAP.destinations[task] && mapPosition(MAP.destinations[task]);
+
+/**
+ * The tasks whose places are at a point of the picture, and then those whose
+ * destinations are.
+ *
+ * @param {number} x
+ * @param {number} y
+ * @returns {number[]}
+ */
+export function tasksAt(x, y) {
+  const hits = (positionOf) =>
+    [...REQUESTS.keys()].filter((task) => {
+      const at = positionOf(task);
+      return at && Math.hypot(at[0] - x, at[1] - y) <= TASK_RADIUS + 3;
+    });
+  return [...new Set([...hits(taskPosition), ...hits(destinationOf)])];
+}

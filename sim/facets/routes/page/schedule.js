@@ -2,7 +2,7 @@
 // schedule of all as a chart. The chart counts from the earliest shift, not
 // from the start of the auction; tables keep the clock of the scenario.
 
-import { COLORS, element } from "huddle/basics.js";
+import { COLORS, build, byId, element } from "huddle/basics.js";
 import {
   ROW_HEIGHT,
   X_AXIS_HEIGHT,
@@ -16,9 +16,10 @@ import { GRAPH, REQUESTS, namedIndex, placeOf } from "huddle/data.js";
 import { foldedTable, resultTable } from "huddle/folded.js";
 import { formatAmount, formatClock, formatDuration } from "huddle/format.js";
 import { linkedCell, select } from "huddle/frame.js";
+import { MAP } from "huddle/ground.js";
 import { entryOf, isOutcomeAt } from "huddle/outcome.js";
 import { routeAt } from "huddle/routes.js";
-import { SUMMARY } from "huddle/run.js";
+import { RUN, SUMMARY } from "huddle/run.js";
 
 /**
  * A task on a route, as in summary.json.
@@ -27,6 +28,7 @@ import { SUMMARY } from "huddle/run.js";
  * @property {string} task
  * @property {number} arrives_s
  * @property {number} starts_s
+ * @property {number} [leaves_s] When a delivery is picked up.
  * @property {number} ends_s
  * @property {number} earliest_s
  * @property {number | null} latest_s
@@ -64,22 +66,22 @@ export const routeText = (robot, tasks) =>
   [...tasks, ...(tripOf(robot)?.end ? [END_POINT] : [])].join(" → ");
 
 /**
- * When the earliest shift begins.
+ * When the earliest shift begins. A live page learns that at the end.
  *
- * @type {number}
+ * @returns {number}
  */
-const START = SUMMARY.start_s ?? 0;
+const start = () => SUMMARY.start_s ?? 0;
 
 /**
  * A time on the axis of the chart, in microseconds.
  *
  * @param {number} seconds
  */
-const onAxis = (seconds) => (seconds - START) * 1e6;
+const onAxis = (seconds) => (seconds - start()) * 1e6;
 
 /** @param {number} seconds */
 function timeText(seconds) {
-  if (START > 0) {
+  if (start() > 0) {
     return formatClock(seconds);
   }
   return seconds === 0 ? "0 s" : formatDuration(seconds * 1e6);
@@ -101,7 +103,7 @@ function windowText({ earliest_s: earliest, latest_s: latest }) {
   if (latest !== null) {
     return `${timeText(earliest)} to ${timeText(latest)}`;
   }
-  return earliest > START ? `from ${timeText(earliest)}` : "any time";
+  return earliest > start() ? `from ${timeText(earliest)}` : "any time";
 }
 
 /** @param {Visit} visit */
@@ -145,7 +147,7 @@ export function inspectRoute(place, time) {
   const stops = [...tasks.keys(), ...(GRAPH.ends[place] ? [tasks.length] : [])];
   const times = isTimed ? ["#arrives", "#starts", "#ends"] : [];
   const headings = ["#stop", "task", ...times];
-  const clock = START > 0 ? "" : " Times count from when the robots set off.";
+  const clock = start() > 0 ? "" : " Times count from when the robots set off.";
   const note = isTimed
     ? `It travels ${formatAmount(trip?.length ?? visits[tasks.length - 1].travelled)}.${clock}`
     : "Only the routes of the outcome have recorded times.";
@@ -172,9 +174,11 @@ export function visitsOf(name, time) {
     if (stop < 0) {
       return [];
     }
-    const { starts_s: starts, ends_s: ends } = visits[stop];
+    const { starts_s: starts, leaves_s: leaves, ends_s: ends } = visits[stop];
     const when = `from ${timeText(starts)} to ${timeText(ends)}`;
-    return [[`stop ${stop + 1} of ${robot}`, when]];
+    const carried =
+      leaves === undefined ? "" : `, carried from ${timeText(leaves)} on`;
+    return [[`stop ${stop + 1} of ${robot}`, when + carried]];
   });
 }
 
@@ -251,10 +255,24 @@ function drawTravel(plot, robot, visits, y, color) {
   });
 }
 
-/** Adds the schedule of the outcome as a Gantt chart, if there are routes. */
+/**
+ * Adds the schedule of the outcome as a Gantt chart, if there are routes. Without
+ * coordinates, it takes the place of the map.
+ */
 export function addScheduleChart() {
   const all = schedules();
   const shown = all.slice(0, MAX_CHART_ROWS);
+  const picture = byId("map")?.parentElement;
+  if (!MAP.has_coordinates) {
+    const text =
+      RUN.isLive && !RUN.hasEnded
+        ? "The schedule follows when the run has ended."
+        : "No robot has a task, so there is no schedule.";
+    byId("no-schedule")?.remove();
+    if (shown.length === 0) {
+      picture?.append(build("p", { id: "no-schedule", class: "muted" }, text));
+    }
+  }
   if (shown.length === 0) {
     return;
   }
@@ -272,12 +290,26 @@ export function addScheduleChart() {
       const color = colorOf(robot);
       const y = plot.top + row * ROW_HEIGHT + 20.5;
       drawTravel(plot, robot, visits, y, color);
-      const spans = visits.map(({ task, starts_s: starts, ends_s: ends }) => ({
-        from: onAxis(starts),
-        to: Math.max(onAxis(ends), onAxis(starts) + shortest),
-        name: task,
-        color,
-      }));
+      const spans = visits.flatMap((visit) => {
+        const {
+          task,
+          starts_s: starts,
+          leaves_s: leaves,
+          ends_s: ends,
+        } = visit;
+        const from = onAxis(starts);
+        const to = Math.max(onAxis(leaves ?? ends), from + shortest);
+        const work = { from, to, name: task, color };
+        const trip = {
+          from: to,
+          to: onAxis(ends),
+          name: `carries ${task}`,
+          color,
+        };
+        return leaves !== undefined && trip.from < trip.to
+          ? [work, trip]
+          : [work];
+      });
       const route = routeText(
         robot,
         visits.map(({ task }) => task),
@@ -290,11 +322,14 @@ export function addScheduleChart() {
     shown.length < all.length
       ? `; ${shown.length} of ${all.length} robots`
       : "";
-  addChart(
+  const chart = addChart(
     "Schedule",
     `time since the robots set off; a bar is a task, a line is travel, and dots are waiting${which}`,
     shown.length * ROW_HEIGHT + X_AXIS_HEIGHT + 10,
     paint,
     false,
   );
+  if (!MAP.has_coordinates) {
+    picture?.append(chart.title.parentElement ?? "");
+  }
 }

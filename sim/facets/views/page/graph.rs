@@ -17,6 +17,7 @@ use crate::geometry::Point;
 use crate::layout;
 use crate::paths::page::PathData;
 use crate::routes::map::robot_color;
+use crate::routes::record::MapRecord;
 use crate::shape::Types;
 use crate::views::chart::stitching::{cuts_note, positions};
 use crate::{groups, style};
@@ -81,7 +82,7 @@ pub fn divide(graph: &GraphRecord, summary: &Summary) -> (Vec<u32>, Vec<usize>) 
 
 impl<'r> Graph<'r> {
     /// Lays the graphs out.
-    pub fn of(graph: &'r GraphRecord, summary: &Summary) -> Self {
+    pub fn of(graph: &'r GraphRecord, summary: &Summary, map: Option<&MapRecord>) -> Self {
         let nodes = &graph.container;
         let positions = positions(graph);
         let request = summary.request();
@@ -93,7 +94,7 @@ impl<'r> Graph<'r> {
         let centres: Vec<&GraphNode> = centres.into_iter().map(|centre| &nodes[centre]).collect();
         let [edges, shortcuts] = [&graph.container_edges, &graph.container_shortcuts]
             .map(|edges| renumbered(edges, |node| place_of.get(node as usize).copied()));
-        let map = (summary.has_routes() && !is_grouped).then(|| RouteMap::of(graph, summary));
+        let map = (summary.has_routes() && !is_grouped).then(|| RouteMap::of(graph, summary, map));
         let layout = match &map {
             Some(map) => map.layout.clone(),
             None => layout::of(&centres, &edges, ASPECT, summary.seed),
@@ -156,7 +157,14 @@ impl<'r> Graph<'r> {
             "other_kinds": types.others,
             "problems": problems(graph, is_grouped),
         });
-        if let Some(RouteMap { tasks, ends, .. }) = map {
+        if let Some(RouteMap {
+            tasks,
+            ends,
+            projection,
+            ..
+        }) = map
+        {
+            picture["projection"] = json!(projection);
             let colors = (0..nodes.len()).map(robot_color).map(style::css);
             picture["route_colors"] = colors.collect();
             let pair = |at: Point| [rounded(at.x), rounded(at.y)];

@@ -15,11 +15,13 @@ import {
 } from "huddle/canvas.js";
 import { BIDS, GRAPH, HISTORY, MESSAGES } from "huddle/data.js";
 import { counted, formatNumber } from "huddle/format.js";
+import { HAS_DELIVERIES, MAP, paintDestination } from "huddle/ground.js";
 import { PATH_WIDTH, edgeName, hasOwnColors } from "huddle/paths.js";
 import { MAX_LABELLED, PLACES, UPS } from "huddle/places.js";
 import { ATTRIBUTES_MOMENT } from "huddle/problem.js";
 import {
   CUT_DASH,
+  LINK_DASH,
   NO_COLOR,
   PAINT,
   SHORTCUT_DASH,
@@ -137,6 +139,22 @@ export function showLegend() {
     task("task on one route", [color]);
     task("on several", [color, RUN.palette[1]]);
     task("on none", []);
+    if (HAS_DELIVERIES) {
+      line("carries a delivery", "butt", color, 4.8);
+      item("its destination", (context) =>
+        paintDestination(context, KEY, 7, color),
+      );
+    }
+    if (MAP.ground) {
+      const { is_grid: isGrid } = MAP.ground;
+      line(
+        isGrid ? "blocked cell" : "street",
+        "butt",
+        COLORS.edge,
+        isGrid ? 12 : 1.2,
+      );
+      line("link", "butt", COLORS.edge, 1.5, LINK_DASH);
+    }
   } else {
     ring("holds a request node", 6.5, COLORS.stitch, 3);
     line("stitch", "round", COLORS.stitch, 2.6, STITCH_DASH);

@@ -299,6 +299,8 @@ export function arrange(canvas) {
     top,
     centre: [(area.left + area.right) / 2, (area.top + area.bottom) / 2],
     at,
+    origin: [left, above],
+    scale: sx,
     tasks: GRAPH.tasks?.map(([x, y]) => [left + x * sx, above + y * sy]),
     ends: GRAPH.ends?.map(
       (end) => end && [left + end[0] * sx, above + end[1] * sy],
@@ -317,3 +319,17 @@ export const taskPosition = (request) =>
 /** The same for the end point of a robot; null if it has none. */
 export const endPosition = (place) =>
   FRAME.ends[place] && zoomed(FRAME.ends[place], FRAME.centre);
+
+/**
+ * With routes, the position of an `x` and a `y` on the screen.
+ *
+ * @param {number[]} place
+ */
+export function mapPosition(place) {
+  const [corner, factors] = GRAPH.projection;
+  const at = FRAME.origin.map(
+    (origin, axis) =>
+      origin + (place[axis] - corner[axis]) * factors[axis] * FRAME.scale,
+  );
+  return zoomed(at, FRAME.centre);
+}

@@ -33,6 +33,7 @@ import {
   placeOf,
 } from "huddle/data.js";
 import { formatNumber } from "huddle/format.js";
+import { MAP, paintGround } from "huddle/ground.js";
 import { holderPlacesAt, holdersAt } from "huddle/outcome.js";
 import { paintLoads, paintPaths, pathsAt } from "huddle/paths.js";
 import {
@@ -46,13 +47,14 @@ import {
   NEVER_ENDED,
   PLACES,
   arrange,
+  mapPosition,
   radiusOf,
   screenPosition,
   statusAt,
 } from "huddle/places.js";
 import { attributeNames, attributesAt, unrequestedAt } from "huddle/problem.js";
-import { paintRoutes, taskAt } from "huddle/routes.js";
-import { RUN, SELECTION } from "huddle/run.js";
+import { paintRoutes, tasksAt } from "huddle/routes.js";
+import { RUN, SELECTION, nextMark } from "huddle/run.js";
 import { shorten } from "huddle/shorten.js";
 import { viewAt } from "huddle/views.js";
 import { ZOOM } from "huddle/zoom.js";
@@ -161,6 +163,7 @@ export function paintBy(name, time) {
 
 /** Dashed lines for shortcuts, which are not edges. */
 export const SHORTCUT_DASH = [3, 4];
+export const LINK_DASH = [1.5, 6];
 export const CUT_DASH = [4, 4];
 export const STITCH_DASH = [0.5, 5.5];
 
@@ -185,8 +188,8 @@ function edgeLayer() {
     1,
     Math.max(0.15, (900 * ZOOM.zoom) / GRAPH.edges.length),
   );
-  // Links must not be taken for routes.
-  if (GRAPH.tasks) {
+  // Links must not be taken for routes, nor for streets.
+  if (GRAPH.tasks && !MAP.ground) {
     context.globalAlpha *= 0.35;
   }
   paintLines(
@@ -194,6 +197,7 @@ function edgeLayer() {
     GRAPH.edges.map((ends) => ends.map(screenPosition)),
     COLORS.edge,
     edgeWidth(),
+    MAP.ground && LINK_DASH,
   );
   paintLines(
     context,
@@ -224,6 +228,9 @@ export function paintGraph(canvas, time, span) {
   context.beginPath();
   context.rect(0, FRAME.top - 14, width, height - FRAME.top + 14);
   context.clip();
+  if (GRAPH.tasks) {
+    paintGround(context, mapPosition);
+  }
   context.drawImage(edgeLayer(), 0, 0, width, height);
   const paths = pathsAt(time);
   paintPaths(context, paths, time, span);
@@ -785,6 +792,8 @@ export function hit(x, y) {
       min = distance;
     }
   });
-  const request = best === null && GRAPH.tasks ? taskAt(x, y) : -1;
-  return request < 0 ? best : { request };
+  const tasks = GRAPH.tasks
+    ? tasksAt(x, y).map((request) => ({ request }))
+    : [];
+  return nextMark([...(best ? [best] : []), ...tasks]);
 }

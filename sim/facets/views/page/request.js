@@ -31,6 +31,7 @@ import {
   formatNumber,
   formatPercent,
 } from "huddle/format.js";
+import { MAP, mapNote } from "huddle/ground.js";
 import { addChoice, headlineText, select } from "huddle/frame.js";
 import {
   inspectNode,
@@ -208,7 +209,7 @@ function notes() {
     );
   }
   if (!GRAPH.grouped) {
-    notes.push(GRAPH.cuts_note);
+    notes.push(mapNote(), GRAPH.cuts_note);
   }
   if (DISRUPTIONS.length >= MAX_DISRUPTIONS) {
     notes.push(
@@ -461,7 +462,7 @@ export const REQUEST_VIEWER = {
       ],
     ];
   },
-  paint: GRAPH ? paintMap : null,
+  paint: GRAPH && MAP.has_coordinates ? paintMap : null,
   band(frame) {
     const { context, x, top, bottom } = frame;
     if (HISTORY && hasLocalViews()) {
@@ -543,7 +544,7 @@ export const REQUEST_VIEWER = {
   change: "Reassignment",
   changes: () => REASSIGNMENTS,
   moments: () => MOMENTS,
-  legend: () => GRAPH && showLegend(),
+  legend: () => GRAPH && MAP.has_coordinates && showLegend(),
   /** Selects what a link names. Returns a message or an empty text. */
   link(kind, name) {
     if (kind === "request") {
@@ -595,6 +596,11 @@ export const REQUEST_VIEWER = {
       byId("stage").hidden = true;
       byId("replay-notes").textContent =
         "The container is too large, so its graph is not recorded: there is no map.";
+      return;
+    }
+    if (!MAP.has_coordinates) {
+      byId("map").hidden = true;
+      byId("replay-notes").textContent = mapNote();
       return;
     }
     addColorChoice();

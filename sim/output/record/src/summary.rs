@@ -559,7 +559,10 @@ pub struct VisitSummary {
     pub arrives_s: f64,
     /// When it starts.
     pub starts_s: f64,
-    /// When the robot travels on.
+    /// If it is a delivery, when the robot leaves its place with it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub leaves_s: Option<f64>,
+    /// When it is done, and the robot travels on.
     pub ends_s: f64,
     /// When its time window opens.
     pub earliest_s: f64,

@@ -16,6 +16,20 @@ AXIS.isInstant = RUN.end === 0;
 export const SELECTION = { node: null, request: null, job: null };
 export const NO_SELECTION = { ...SELECTION };
 
+/**
+ * Of some marks that cover each other, the one after the selected one. So each
+ * click goes on to the next.
+ *
+ * @param {{node?: number, request?: number}[]} marks
+ */
+export function nextMark(marks) {
+  const selected = marks.findIndex(
+    ({ node, request }) =>
+      node === SELECTION.node || request === SELECTION.request,
+  );
+  return marks[(selected + 1) % marks.length] ?? null;
+}
+
 /** The first letter of a choice in the list, and what it selects. */
 export const LETTERS = { n: "node", r: "request", j: "job" };
 

@@ -49,6 +49,8 @@ impl Grid {
                 link([right, below], diagonal);
             }
         }
-        map.build()
+        let mut map = map.build();
+        map.grid = Some(self);
+        map
     }
 }

@@ -16,7 +16,7 @@ use std::sync::OnceLock;
 use indexmap::IndexSet;
 use rustc_hash::FxBuildHasher;
 
-use crate::route::Place;
+use crate::route::{Grid, Place};
 pub use builder::MapBuilder;
 use tree::Tree;
 
@@ -37,6 +37,8 @@ pub struct Map {
     bends: BTreeMap<[u32; 2], Vec<Place>>,
     /// The nodes of the largest strongly connected component, in ascending order.
     core: Vec<u32>,
+    /// The cells of which it was made, for pictures.
+    pub(super) grid: Option<Grid>,
     /// By target.
     trees: Vec<OnceLock<Tree>>,
 }
@@ -91,6 +93,11 @@ impl Map {
     /// Whether its nodes have coordinates. If not, all lie at the origin.
     pub fn has_coordinates(&self) -> bool {
         self.has_coordinates
+    }
+
+    /// The cells of which it was made, if it is a grid.
+    pub fn grid(&self) -> Option<&Grid> {
+        self.grid.as_ref()
     }
 
     /// The nodes of its largest strongly connected component, in ascending order: each of them can

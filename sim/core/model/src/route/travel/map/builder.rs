@@ -94,6 +94,7 @@ impl MapBuilder {
             sources,
             lengths,
             bends,
+            grid: None,
             trees: repeat_with(OnceLock::new).take(nodes).collect(),
         }
     }
