@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use huddle_sim::model::bidder::{self, Bidder, BidderSpec};
+use huddle_sim::model::bidder::{self, Bidder, BidderSpec, Origin};
 use huddle_sim::model::job::JobRef;
 use huddle_sim::model::route::Place;
 use huddle_sim::model::{Attributes, Demand, Resource};
@@ -16,6 +16,7 @@ use pyo3::types::{PyBool, PyDict, PyString};
 use crate::agent::Session;
 use crate::node::no_mission;
 use crate::request::in_units;
+use crate::travel_time::{Traveller, no_robot};
 use crate::value::set_item;
 
 /// A request node, or a task of a job, as one node sees it.
@@ -172,6 +173,7 @@ pub struct Seat {
     resources: Arc<[Resource]>,
     free: Demand,
     position: Option<Place>,
+    origin: Option<Origin>,
     route: Vec<Arc<str>>,
     recorded: Vec<(String, f64)>,
 }
@@ -200,6 +202,22 @@ impl Seat {
     fn route(&self) -> PyResult<Vec<&str>> {
         self.position.ok_or_else(no_mission)?;
         Ok(self.route.iter().map(|task| &**task).collect())
+    }
+
+    fn travel_time<'py>(
+        &self,
+        a: &Bound<'py, PyString>,
+        b: &Bound<'py, PyString>,
+    ) -> PyResult<f64> {
+        let origin = self.origin.as_ref().ok_or_else(no_robot)?;
+        let traveller = Traveller {
+            name: &self.name,
+            tender: &origin.tender,
+            robot: origin.robot,
+            rest_of_edge: origin.rest_of_edge,
+        };
+        let request = &origin.tender.request;
+        traveller.seconds([a, b], |name| request.find(&name.to_cow().ok()?))
     }
 
     fn record(&mut self, name: String, number: f64) {
@@ -245,6 +263,7 @@ pub fn spec(name: String, prototype: &Bound<'_, PyAny>, session: &Session) -> Py
             resources: Arc::clone(&node.resources),
             free: node.free.clone(),
             position: node.position,
+            origin: None,
             route: Vec::new(),
             recorded: Vec::new(),
         };
@@ -283,6 +302,7 @@ impl PythonBidder {
             seat.free.clone_from(&node.free);
             seat.attributes.clone_from(&node.attributes);
             seat.position = node.position;
+            seat.origin.clone_from(&node.origin);
             seat.route.clone_from(&node.route);
             drop(seat);
             let result = self.session.check_interrupt();

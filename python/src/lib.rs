@@ -19,6 +19,7 @@ mod paths;
 mod request;
 mod run;
 mod strategy;
+mod travel_time;
 mod value;
 mod waiting;
 

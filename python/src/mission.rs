@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use huddle_sim::agent::{Input, Outbox, Timer};
 use huddle_sim::missions::{MissionEvent, MissionSetup, MissionStrategy, Onboard, Radio};
-use huddle_sim::model::route::{Task, Team};
+use huddle_sim::model::route::{Place, Task, Team};
 use huddle_sim::model::{Instance, RequestId, Tender};
 use huddle_sim::plan::{Nanos, SECOND};
 use pyo3::exceptions::{PyTypeError, PyValueError};
@@ -203,14 +203,15 @@ impl MissionStrategy for PythonMissionStrategy {
     }
 }
 
-/// The place, the times and the team of a task.
+/// The places, the times and the team of a task.
 pub fn details(py: Python<'_>, task: &Task, team: &Team) -> PyResult<Py<PyAny>> {
     let seconds = |time: Nanos| time as f64 / SECOND as f64;
     let details = PyDict::new(py);
-    details.set_item(
-        intern!(py, "position"),
-        (task.place.x, task.place.y, task.place.z),
-    )?;
+    let point = |place: Place| (place.x, place.y, place.z);
+    details.set_item(intern!(py, "position"), point(task.place))?;
+    if let Some(destination) = task.destination {
+        details.set_item(intern!(py, "destination"), point(destination))?;
+    }
     details.set_item(intern!(py, "earliest"), seconds(task.earliest))?;
     details.set_item(intern!(py, "latest"), task.latest.map(seconds))?;
     details.set_item(intern!(py, "duration"), seconds(task.duration))?;
