@@ -230,14 +230,17 @@ fn pace_to_watch(plan: &Plan, length: Nanos) -> Option<Nanos> {
     paces.find(|pace| length / pace <= 60 || *pace == MAX_PACE)
 }
 
-/// A rough length of a mission: the longest way from the start of a robot to a task.
+/// A rough length of a mission: the longest way from the start of a robot through a task.
 fn length_of_mission(plan: &Plan) -> Option<Nanos> {
     let briefing = Briefing::new(&Run::new(plan, plan.run.seed).ok()?);
     let nodes = plan.instance.container.nodes();
     let robots = nodes.filter_map(|node| briefing.robot(node));
+    let travel = briefing.travel();
     let ways = robots.flat_map(|robot| {
         let tasks = briefing.tasks.iter();
-        tasks.map(move |task| robot.travel_time(robot.place.distance(task.place)))
+        let way = move |task| travel.carried(task) + travel.distance(robot.place, task.place);
+        let ways = tasks.map(way).filter(|length| length.is_finite());
+        ways.map(move |length| robot.travel_time(length))
     });
     ways.max()
 }
