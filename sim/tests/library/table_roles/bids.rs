@@ -223,6 +223,20 @@ fn a_price_with_a_currency_leaves_its_role_to_no_other_number() {
 }
 
 #[test]
+fn an_amount_with_a_currency_is_no_missing_value() {
+    assert_refused(
+        &["Bieter;Los;Punkte;Preis\nA;x;1;50 EUR\nB;x;2;40 EUR\n"],
+        &scenario(&["A", "B"], ""),
+        &["[Bieter, Los, Preis]"],
+    );
+    assert_refused(
+        &["name,type,budget\nA,b,$1500\nB,b,975\n"],
+        "container: {file: a.csv}\nrequest: {nodes: {x: {type: lot}}}\nmapping: {lot: b}\ncredits: budget",
+        &["`$1500`", "write a plain number"],
+    );
+}
+
+#[test]
 fn a_key_chooses_among_repeated_bids() {
     let table =
         "bidder,item,amount\nida,lamp,10\njoe,lamp,12\nida,lamp,15\nida,lamp,11\njoe,lamp,\n";
@@ -403,6 +417,7 @@ fn a_matrix_shows_itself_by_its_lots_or_its_cells() {
         (repeated, "layout: {row_names: true}"),
         (repeated, "nodes: {pen: {type: lot}, car: {type: lot}}"),
         ("node,pen,car\nA,2,300\nB,2,400\nC,7,500\n", ""),
+        ("Leader,Client A,Client B\nA,1,3\nB,1,4\nC,2,5\n", ""),
         ("firm,lot1,lot2\nA,1,3\nB,1,4\nC,2,5\n", ""),
         ("firm,pen,car\nA,2,300\nB,4,400\nC,7,500\n", ""),
         ("firm,x,y\nA,1.5,3.5\nB,1.5,4\nC,2,5\n", ""),

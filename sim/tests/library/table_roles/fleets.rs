@@ -537,6 +537,8 @@ fn hints_name_the_column_that_is_meant() {
     let sites = ",site,x,y\n1,Depot,0,0\n2,mill,3,4\n";
     let skipping = plain().replace("b.csv,", "b.csv, skip: [Depot],");
     assert_refused(&[VAN, sites], &skipping, &["`keys: {id: site}`"]);
+    let warnings = plan(&[VAN, "x,y,Latest Start\n1,0,11:00\n"], &plain()).warnings;
+    assert!(warnings[0].contains("`latest: {attribute"), "{warnings:?}");
     let van = "x,y,Velocidad (km/h)\n0,0,30\n";
     assert_refused(
         &[van, STOP],

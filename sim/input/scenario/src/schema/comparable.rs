@@ -18,11 +18,12 @@ const NO: [&str; 3] = ["no", "off", "n"];
 /// How to fix a value that [looks like a number](looks_like_number).
 pub const AS_A_NUMBER: &str = "write a plain number, without quotes or a unit";
 
-/// Whether a value is a number in quotes or with a unit.
+/// Whether a value is a number in quotes, or with a unit or a currency.
 pub fn looks_like_number(value: &Value) -> bool {
     value.as_text().is_some_and(|text| {
+        let bare = text.trim_start_matches(['$', '€', '£', '¥', ' ']);
         text.parse().is_ok_and(f64::is_finite)
-            || text.starts_with(|first: char| first.is_ascii_digit())
+            || bare.starts_with(|first: char| first.is_ascii_digit())
     })
 }
 

@@ -69,8 +69,14 @@ impl<'t> Column<'t> {
         let heading = &*table.header[position].text;
         // A price with its currency is refused later, and must not leave the role to another column.
         let is_amount = |cell: &Cell| {
-            let digits = cell
+            let is_currency =
+                |code: &str| code.len() == 3 && code.bytes().all(|it| it.is_ascii_uppercase());
+            let with_code = cell
                 .text
+                .rsplit_once(' ')
+                .filter(|(_, code)| is_currency(code));
+            let digits = with_code
+                .map_or(&*cell.text, |(amount, _)| amount)
                 .replace(['$', '€', '£', '¥', '%', ',', '.', ' '], "");
             let has_digits = digits.contains(|it: char| it.is_ascii_digit());
             table.number(cell).is_some()
@@ -305,8 +311,7 @@ fn may_be_list(columns: &[Column]) -> bool {
 /// Whether one of the columns that a matrix would take for scores may have the numbers of lots.
 fn may_number_lots(columns: &[Column]) -> bool {
     let (labels, scores): (Vec<_>, Vec<_>) = columns.iter().partition(|it| it.is_label);
-    let stems = scores.iter().map(|it| it.heading);
-    let stems = stems.map(|it| it.trim_end_matches(char::is_numeric));
+    let stems = scores.iter().map(|it| stem_of(it.heading));
     let is_series = stems.dedup().count() == 1;
     if is_series || scores.len() > MAX_UNNAMED_NUMBERS {
         return false;
@@ -330,6 +335,16 @@ fn may_number_lots(columns: &[Column]) -> bool {
         };
         is_only_headed || has_cells_of_lots && !has_nodes
     })
+}
+
+/// A heading without the number or the letter that counts it: `lot` of `lot2` and `Client` of `Client B`.
+fn stem_of(heading: &str) -> &str {
+    match heading.rsplit_once([' ', '_']) {
+        Some((stem, letter)) if letter.len() == 1 => stem,
+        _ => heading
+            .trim_end_matches(char::is_numeric)
+            .trim_end_matches([' ', '_']),
+    }
 }
 
 /// Keeps the candidates that pass a test, if any does.

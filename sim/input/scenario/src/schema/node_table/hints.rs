@@ -155,7 +155,9 @@ pub fn unread_column(at: &Cursor, section: &str, column: &str) -> Option<String>
         &[DEMAND]
     };
     let mut clues = OPTIONAL.iter().chain(own);
-    let by_words = clues.find(|(_, clues)| words::has_any(column, clues));
+    // A `Latest Start` is no `earliest`.
+    let by_name = (clues.clone()).find(|(attribute, _)| words::has_any(column, &[attribute]));
+    let by_words = by_name.or_else(|| clues.find(|(_, clues)| words::has_any(column, clues)));
     let is_duration = section == "request"
         && (units::split(column, Quantity::Time).is_some()
             && units::split(column, Quantity::Length).is_none()
