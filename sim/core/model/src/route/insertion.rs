@@ -338,7 +338,8 @@ impl OpenRoute {
                 let x = if time > 0.0 { decay * time } else { 0.0 };
                 1.0 + x * (1.0 + x * (0.5 + x * (1.0 / 6.0)))
             };
-            let [own, later] = [journey, delay - leg.ahead.wait as f64].map(divisor);
+            let own = divisor(journey);
+            let later = divisor(delay - leg.ahead.wait as f64);
             let worth = prospect.worth_at_zero * leg.discount * 1e6;
             let stretch = leg.ahead.stretch_worth * 1e6;
             // The gain is worth / own − stretch × (1 − 1 / later), in millionths. Most positions are

@@ -50,7 +50,7 @@ pub struct Trip {
 
 impl Travel {
     /// The length of the trip between two places; infinite if there is no way.
-    #[inline]
+    #[inline(always)]
     pub fn distance(&self, from: Place, to: Place) -> f64 {
         match self {
             Self::Straight => from.distance(to),
