@@ -216,6 +216,7 @@ fn mistakes_in_files_are_reported_with_their_lines() {
         (ring("x=10, y=10", "x=10"), 4, "the node `c` has no `y`"),
         (matrix("0,1,2\n1,0,3\n"), 1, "not square"),
         (matrix("0,5\n1,0\n2,3\n"), 1, "not square"),
+        (matrix("from,0,1,2\n0,0,5,6\n1,5,0,7\n"), 1, "not square"),
         (matrix("0,5,2\n1,0\n2,3,0\n"), 2, "not square"),
         (matrix(",a,b,c\na,0,1,2\nb,1,0,3\n"), 1, "not square"),
         (
@@ -254,6 +255,11 @@ fn places_that_do_not_fit_are_reported_with_their_lines() {
             "x: 1, y: 1",
             "distances: m.csv",
             "`place` must be the name of a row",
+        ),
+        (
+            "place: a, to_latitude: 1, to_longitude: 1",
+            "distances: m.csv",
+            "needs `to_place`",
         ),
         ("x: 10000, y: 0", "map: r.dot", "whose `x` is from 0 to 20"),
         ("place: a, x: 500, y: 0", "map: r.dot", "from its `place`"),

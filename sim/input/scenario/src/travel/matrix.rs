@@ -88,7 +88,8 @@ pub fn parse(text: &str, measure: Measure) -> Result<Square, ParseError> {
 
     let is_name = |cell: &Cell| value(cell).is_err() && table.number(cell).is_none();
     let headings = &top[..table.width().max(1)];
-    let has_row_names = if lines.iter().all(|line| is_name(&line.first)) && !lines.is_empty() {
+    let begin_with_words = lines.iter().all(|line| is_name(&line.first)) && !lines.is_empty();
+    let has_row_names = if begin_with_words {
         true
     } else if corner.text.is_empty() {
         has_numbers_as_names(headings, &lines)?
@@ -96,7 +97,9 @@ pub fn parse(text: &str, measure: Measure) -> Result<Square, ParseError> {
         is_name(corner) && headings.len() > lines.len()
     };
     let has_column_names = if has_row_names {
-        !is_name(corner) || headings[1..].iter().any(is_name) || are_alike(headings, &lines)
+        // Only a first line that looks like all others is a row.
+        let is_row_name = is_name(corner) && !corner.text.eq_ignore_ascii_case("place");
+        !(begin_with_words && is_row_name) || headings[1..].iter().any(is_name)
     } else {
         is_name(corner) || is_range_index(headings, &lines)
     };

@@ -1,6 +1,6 @@
 //! Finds the node of the map, or the row of the matrix, for each place of a robot or a task.
 //!
-//! The place then has the name of its node or row among its attributes, and on a map also its
+//! The place then has the name of its node or row among its attributes, as text, and on a map also its
 //! coordinates. That is all that the model reads.
 
 use std::cell::RefCell;
@@ -98,21 +98,27 @@ impl Locator {
         let named = attributes(names.name).map(|name| self.find(section, names, &name.to_string()));
         let named = named.transpose()?;
         let Some(snapping) = &self.snapping else {
-            let is_own_row = names == PlaceAttributes::OWN && self.travel.find(owner).is_some();
-            if named.is_none() && is_own_row {
-                return Ok(vec![(names.name, Value::text(owner))]);
+            let is_own = names == PlaceAttributes::OWN;
+            let row = match named {
+                None if is_own => self.travel.find(owner),
+                _ => named,
+            };
+            if row.is_none() && !is_own && attributes(names.degrees[0]).is_some() {
+                return Err(Misplaced {
+                    attribute: names.degrees[0].to_owned(),
+                    problem: format!("so in a matrix it needs `{}`, too", names.name),
+                    hint: None,
+                });
             }
-            return Ok(Vec::new());
+            let name = row.and_then(|row| self.travel.name(row));
+            return Ok(Vec::from_iter(name.map(|it| (names.name, Value::text(it)))));
         };
         let is_sampled = is_sampled(section, names);
         let Some(node) = snapping.node_for(attributes, names, named, is_sampled)? else {
             return Ok(Vec::new());
         };
         let map = &snapping.map;
-        let mut values = Vec::new();
-        if named.is_none() {
-            values.push((names.name, Value::text(map.name(node))));
-        }
+        let mut values = vec![(names.name, Value::text(map.name(node)))];
         if map.has_coordinates() {
             let Place { x, y, z, .. } = map.place(node);
             let axes = if z != 0.0 || attributes(names.axes[2]).is_some() {
