@@ -115,6 +115,8 @@ class Node:
         """How good a route is under the objective, the greater the better; `None` if it is not feasible."""
     def is_feasible(self, route: Iterable[str]) -> bool:
         """Whether this robot can visit these request nodes in this order."""
+    def travel_time(self, a: str, b: str) -> float:
+        """The seconds that this robot needs between two tasks, named places, or its own name for its start."""
     @property
     def now(self) -> float:
         """The simulated time in seconds. `huddle.check` proves nothing about strategies that use it."""

@@ -35,10 +35,10 @@ def write_scores(
     columns: list[Hashable] = list(scores.columns if is_frame else requests or range(width))
     if width != len(columns):
         raise ValueError(f"`scores` has {width} columns for {len(columns)} request nodes")
-    file.write(",".join(map(_quoted, ["", *columns])) + "\n")
+    file.write(",".join(map(quoted, ["", *columns])) + "\n")
     names = scores.index if is_frame else [""] * height
     for name, row in zip(names, _huddle.score_rows(numbers, width), strict=True):
-        file.write(f"{_quoted(name)},{row}\n")
+        file.write(f"{quoted(name)},{row}\n")
     return columns, {"header": True, "row_names": True}
 
 
@@ -99,5 +99,6 @@ def _number(score: Any, has_formula: bool) -> float:
     return number
 
 
-def _quoted(name: Hashable) -> str:
+def quoted(name: Hashable) -> str:
+    """A name as a cell of a table."""
     return '"' + str(name).replace('"', '""') + '"'

@@ -34,6 +34,7 @@ from huddle.errors import ScenarioWarning
 from huddle.matrix import write_scores
 from huddle.relocation import Relocation, with_imports
 from huddle.run import Run
+from huddle.travel import PLACES, with_files
 
 if TYPE_CHECKING:
     import networkx as nx
@@ -48,7 +49,10 @@ _WITHOUT_NODES = ("value", "speed", "way")
 _SECTIONS = ("demand", "scores", "only", "latency", "robots")
 
 #: Attributes of nodes that have a meaning of their own, so that leaving them out would change the result.
-_MEANINGFUL = ("type", "x", "y", "speed", "earliest", "latest", "duration", "required", "optional")
+_MEANINGFUL = (
+    *("type", "x", "y", "speed", "earliest", "latest", "duration", "required", "optional"),
+    *("to_x", "to_y", *PLACES),
+)
 
 
 class Scenario:
@@ -106,7 +110,8 @@ class Scenario:
         docs/reference/scenario.md. In place of a `file`, a workload can have networkx graphs:
         `workload={"graphs": [...], "apart": True}`. Each needs `graph["arrival"]`, and can have
         `graph["lifetime"]`, as durations or in seconds. They are kept in a file that lasts as long as the
-        scenario.
+        scenario. In `routes`, `map` can be a networkx graph, also one of OSMnx, and `distances` and
+        `times` can be data frames or arrays, in which `nan` and `inf` mean no way.
 
         Raises `ScenarioError` with everything that is wrong.
         """
@@ -168,6 +173,8 @@ class Scenario:
             sections["workload"] = {key: one for key, one in workload.items() if key != "graphs"} | {
                 "file": stream
             }
+        if isinstance(routes := sections.get("routes"), Mapping):
+            sections["routes"] = with_files(routes, folder)
         sections = {key: _located(key, section) for key, section in sections.items()}
         text = {"version": 1, "name": name, "container": offered, **self._named(rest | sections)}
         text = _with_bans(text, "", "credits" in sections)
@@ -553,6 +560,7 @@ def where(node: str, attribute: str, **test: Any) -> Condition:
 
 _FILES = re.compile(
     r"(container|request)\.file|request\.scores|credits\.learned|"
+    r"routes\.(map|map\.file|distances|times)|"
     r"workload\.file|\w+\.[^.]+\.(workload|trace)\.file"
 )
 
@@ -573,7 +581,7 @@ def _without_gaps(graph: Any) -> Any:
     """A graph whose nodes and edges lack the attributes that are empty cells in a table of pandas."""
     if not isinstance(graph, Mapping) or not isinstance(graph.get("nodes"), Mapping):
         return graph
-    filled = {**graph, "nodes": {name: _in_seconds(_filled(node)) for name, node in graph["nodes"].items()}}
+    filled = {**graph, "nodes": {name: _as_written(_filled(node)) for name, node in graph["nodes"].items()}}
     if isinstance(graph.get("edges"), list):
         filled["edges"] = [_filled(edge) for edge in graph["edges"]]
     return filled
@@ -586,12 +594,13 @@ def _filled(value: Any) -> Any:
     return {key: _filled(one) for key, one in value.items() if not _is_gap(one)}
 
 
-def _in_seconds(node: Any) -> Any:
-    """The attributes of a node with seconds in place of durations, so that formulas can read them."""
+def _as_written(node: Any) -> Any:
+    """The attributes of a node with seconds in place of durations, and names for places such as `(0, 1)`."""
     if not isinstance(node, Mapping):
         return node
     times = {key: time / 1e9 for key, value in node.items() if (time := nanoseconds(value)) is not None}
-    return {**node, **times}
+    places = {key: str(node[key]) for key in PLACES if isinstance(node.get(key), tuple)}
+    return {**node, **times, **places}
 
 
 def _is_gap(value: object) -> bool:
@@ -698,7 +707,7 @@ def _with_coordinates(values: Mapping[Any, Any]) -> Mapping[Any, Any]:
 def _node_attributes(
     values: Mapping[Any, Any], dropped: set[str], is_container: bool, resources: Collection[str]
 ) -> dict[str, Any]:
-    values = _in_seconds(_with_coordinates(values))
+    values = _as_written(_with_coordinates(values))
     return _attributes(values, dropped, is_container, [*resources, *_MEANINGFUL])
 
 
