@@ -226,7 +226,7 @@ impl Axis {
                 );
             }
             // Few powers of ten would leave most values without a label nearby.
-            Scale::Logarithmic if self.high - self.low <= (fitting.min(max) / 2).min(2) as f64 => {
+            Scale::Logarithmic if self.has_room_within_decades(length, is_vertical) => {
                 let powers = (self.low as i32..self.high as i32).map(power_of_ten);
                 let values = powers.flat_map(|power| [power, 2.0 * power, 5.0 * power]);
                 let values = values.chain([power_of_ten(self.high as i32)]);
@@ -285,6 +285,19 @@ impl Axis {
         ticks
             .map(|(value, label)| (value * self.unit, label))
             .collect()
+    }
+
+    /// Whether a log scale of this length spans few powers of ten, and labels at 2 and 5 times each
+    /// would keep apart.
+    fn has_room_within_decades(&self, length: f64, is_vertical: bool) -> bool {
+        let decades = self.high - self.low;
+        let size = if is_vertical {
+            NOTE.size
+        } else {
+            let step = power_of_ten(self.low as i32);
+            NOTE.width(&number(power_of_ten(self.high as i32), step))
+        };
+        decades <= 2.0 && size + 10.0 <= length / decades * std::f64::consts::LOG10_2
     }
 
     /// In how many rows the labels stand below an axis of this length. A reader can guess a number
