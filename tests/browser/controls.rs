@@ -65,9 +65,9 @@ fn the_tooltip_of_a_job_goes_when_the_job_is_chosen() {
     };
     // A key, too, can take away what is under the pointer.
     point(&mut tab);
-    tab.press("Home");
+    tab.press("n");
     tab.wait_until("document.getElementById('tip').hidden");
-    tab.press("End");
+    tab.press("Escape");
     point(&mut tab);
     tab.click_slowly(link);
     assert!(tab.text("#inspector").contains("too expensive by"));
@@ -175,7 +175,7 @@ bidding: {strategy: central, payment: first_price}
 #[ignore = "needs a browser"]
 fn the_command_of_a_run_is_copied_and_closed_without_leaving_the_keyboard() {
     let place = Place::with(&[("row.yaml", ROW)]);
-    place.run("sweep row.yaml --vary network.latency=1ms,2ms --seeds 30");
+    place.run("sweep row.yaml --name row --vary network.latency=1ms,2ms --seeds 30");
     let mut tab = Browser::shared().open(&place.path("output/row/sweep/report.html"));
     let first = "#runs-table tbody button";
     let is_focused = |tab: &mut Tab, selector: &str| {

@@ -85,13 +85,14 @@ fn a_stopped_run_counts_only_the_robots_that_can_get_to_a_task() {
         ("near", 10, 20),
         ("middle", 150, 60),
         ("any", 90, 500),
+        ("slow", 190, 500),
     ];
     let listed_robots = robots.map(|x| format!("r{x}: {{type: r, x: {x}, y: 0, speed: 1}}"));
     let listed_tasks =
         tasks.map(|(name, x, end)| format!("{name}: {{type: t, x: {x}, y: 0, latest: {end}s}}"));
     let scenario = format!(
         "version: 1\nname: it\ncontainer: {{nodes: {{{}}}, range: 100}}\nrequest: {{nodes: {{{}}}}}\n\
-         mapping: {{t: r}}\nroutes: {{discount: 0.999}}\nnetwork: {{latency: 10ms}}\n",
+         mapping: {{t: r}}\ncapacity: 1\nroutes: {{discount: 0.999}}\nnetwork: {{latency: 10ms}}\n",
         listed_robots.join(", "),
         listed_tasks.join(", ")
     );
