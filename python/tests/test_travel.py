@@ -101,7 +101,11 @@ def test_networkx_confirms_every_distance_and_arrival(seed, tmp_path):
     run = huddle.Scenario(
         container={"nodes": robots, "edges": list(map(list, pairwise(robots)))},
         request=tasks,
-        routes={"map": source, "objective": dice.choice(["reward", "distance", "makespan"])},
+        routes={
+            "map": source,
+            "time_unit": "s",
+            "objective": dice.choice(["reward", "distance", "makespan"]),
+        },
     ).run(strategy=dice.choice(["exchange", "cbba", "ssi"]))
     assert (run.verdict, run.metrics["valid"]) == ("converged", True)
 
