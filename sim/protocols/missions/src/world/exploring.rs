@@ -32,8 +32,10 @@ impl MissionWorld {
 
         let nodes = territory.waypoints(rest.place);
         let waypoint = map.place(*nodes.get((share(0) * nodes.len() as f64) as usize)?);
-        // At its only waypoint, a robot would reach one after another in no time.
+        // At its only waypoint, a robot would reach one after another in no time. It stays there,
+        // unless it is expected at its end point.
         let goal = match nodes.len() {
+            1 if self.way_home(node).is_some() => return None,
             1 => Goal::Stop(waypoint),
             _ => Goal::Waypoint(waypoint),
         };
