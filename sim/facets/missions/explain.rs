@@ -24,6 +24,16 @@ struct Answer<'a> {
     /// Why it is not done.
     not_done: Option<&'a str>,
     duplicates: Vec<DuplicateVisit<'a>>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    lost_loads: Vec<LostLoad<'a>>,
+}
+
+/// A robot has left with a delivery, and has not got to its destination.
+#[derive(Serialize)]
+struct LostLoad<'a> {
+    robot: &'a str,
+    left_ms: f64,
+    lost_ms: f64,
 }
 
 /// The last three are missing if the run has not recorded them.
@@ -36,7 +46,8 @@ struct DuplicateVisit<'a> {
     reason: Option<&'a str>,
 }
 
-/// Explains the tasks that are named, or else those that are not done or had a duplicate visit.
+/// Explains the tasks that are named, or else those that are not done, had a duplicate visit or
+/// were lost on the way.
 pub fn explain(
     stored: &StoredRun,
     question: &Question,
@@ -61,7 +72,9 @@ pub fn explain(
     }
     if question.names.is_empty() {
         chosen.extend((0..record.tasks.len()).map(answer));
-        chosen.retain(|it| it.done_by.is_empty() || !it.duplicates.is_empty());
+        chosen.retain(|it| {
+            it.done_by.is_empty() || !it.duplicates.is_empty() || !it.lost_loads.is_empty()
+        });
     }
     for answer in &chosen {
         if question.is_json {
@@ -95,6 +108,14 @@ impl<'a> Answer<'a> {
             }
         };
         let visits = record.visits.iter().filter(|visit| visit.task == task);
+        let is_lost = |it: &&VisitRecord| it.outcome != VisitOutcome::Done && !it.is_under_way;
+        let lost_loads = visits.clone().filter(is_lost).filter_map(|visit| {
+            Some(LostLoad {
+                robot: robot(visit.robot),
+                left_ms: visit.left_ms?,
+                lost_ms: visit.ended_ms,
+            })
+        });
         let done = visits.filter(|visit| visit.outcome == VisitOutcome::Done);
         let done = done.collect_vec();
         let duplicates = record.duplicates().filter(|visit| visit.task == task);
@@ -105,6 +126,7 @@ impl<'a> Answer<'a> {
             done_ms: done.first().map(|visit| visit.ended_ms),
             not_done: summary.not_done.get(name).map(String::as_str),
             duplicates: duplicates.map(duplicate).collect(),
+            lost_loads: lost_loads.collect(),
         }
     }
 
@@ -120,6 +142,14 @@ impl<'a> Answer<'a> {
         };
         let mut rows = Rows::default();
         rows.add("why", self.not_done.map(printable));
+        for load in &self.lost_loads {
+            let robot = printable(load.robot);
+            let (left, lost) = (after(load.left_ms), after(load.lost_ms));
+            rows.add(
+                "load lost",
+                [format!("{robot} left with it {left}, and stopped {lost}")],
+            );
+        }
         for visit in &self.duplicates {
             let came = format!(
                 "{} came {}",
