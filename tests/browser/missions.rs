@@ -185,7 +185,7 @@ fn the_map_shows_a_partition_and_visits_under_way_and_can_be_zoomed() {
     let [arrived, started, ended] =
         ["arrived_ms", "started_ms", "ended_ms"].map(|key| visit[key].parse::<f64>().unwrap());
     for (time, state) in [
-        (arrived + 1e3, "waits"),
+        (arrived + 1e3, "waits for its team"),
         (started + 1e3, "at work"),
         (ended + 1.0, "done"),
     ] {
@@ -204,4 +204,20 @@ fn the_map_shows_a_partition_and_visits_under_way_and_can_be_zoomed() {
     tab.settle();
     assert_eq!(tab.value(west).as_f64(), whole);
     tab.assert_no_errors();
+}
+
+#[test]
+#[ignore = "needs a browser"]
+fn in_the_animation_a_task_gets_the_colour_of_its_robot_only_when_it_is_done() {
+    let run = Run::of(TEAMS, "");
+    let mut tab = Browser::shared().open(&run.folder.join("animation.svg"));
+    let [open, done] = [1, 15].map(|seconds| {
+        tab.value(&format!(
+            "document.documentElement.setCurrentTime({seconds})"
+        ));
+        tab.settle();
+        tab.value("getComputedStyle(document.querySelector('circle[cx]')).fill")
+    });
+    assert_eq!(open, "rgb(26, 26, 26)");
+    assert_ne!(done, open);
 }

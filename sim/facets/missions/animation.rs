@@ -173,7 +173,8 @@ pub fn svg(mission: &MissionRecord, map: Option<&MapRecord>) -> String {
     for (number, task) in tasks.filter(|(_, task)| task.appears_ms <= mission.ended_ms) {
         let Point { x, y } = stage.at(task.x, task.y);
         let closed = css(task.done_by.map_or(style::GRID, robot_color));
-        let mut fills = vec![(0.0, "none"), (task.appears_ms, ink.as_str())];
+        // Chromium ignores an animation of colours that has `none` among them.
+        let mut fills = vec![(0.0, "transparent"), (task.appears_ms, ink.as_str())];
         fills.extend(task.closed_ms.map(|at| (at, closed.as_str())));
         let last = fills[fills.len() - 1].1;
         if let Some([x, y]) = map.and_then(|map| map.destinations.get(&number)) {
