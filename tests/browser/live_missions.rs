@@ -28,21 +28,21 @@ mission: {}
 expect: {verdict: completed}
 ";
 
-fn wait_for_phase(tab: &mut Tab, phase: &str) {
+pub fn wait_for_phase(tab: &mut Tab, phase: &str) {
     tab.wait_until(&format!(
         "document.getElementById('phase').textContent === '{phase}'"
     ));
     tab.settle();
 }
 
-fn wait_for_details(tab: &mut Tab, text: &str) {
+pub fn wait_for_details(tab: &mut Tab, text: &str) {
     tab.wait_until(&format!(
         "document.getElementById('inspector').innerText.includes('{text}')"
     ));
 }
 
 /// Starts a paused run, and opens its page.
-fn follow(serving: &Serving, mut request: Json) -> Tab {
+pub fn follow(serving: &Serving, mut request: Json) -> Tab {
     request["paused"] = json!(true);
     let run = serving.start(&request);
     let mut tab = Browser::shared().visit(&serving.link(&format!("/live?run={run}")));
@@ -115,7 +115,7 @@ fn a_team_fills_up_live_and_its_run_is_that_of_the_command_line() {
     tab.click("#pause");
     wait_for_details(&mut tab, "2 of 3: A, B");
     let visits = tab.inspected("arrived");
-    assert_eq!([&visits[0][3], &visits[1][3]], ["waits", "waits"]);
+    assert_eq!([&visits[0][3], &visits[1][3]], ["waits for its team"; 2]);
     assert_eq!(numbers(&mut tab)[2].0, "0", "to wait is no duplicate visit");
     tab.choose("#pace", "as fast as possible");
     wait_for_the_end(&mut tab);

@@ -16,12 +16,16 @@ mod browser;
 mod charts;
 mod comparison;
 mod connection;
+mod controls;
 mod first_screen;
 mod job_market;
 mod jobs;
 mod live;
 mod live_missions;
 mod live_prices;
+mod maps;
+mod mission_controls;
+mod mission_reasons;
 mod missions;
 mod moments;
 #[allow(dead_code, reason = "the tests of the command line use the rest of it")]

@@ -220,6 +220,23 @@ impl Tab {
         self.click_at((x + width / 2.0, y + height / 2.0));
     }
 
+    /// Clicks the middle of an element, and holds the button as long as a slow person does.
+    pub fn click_slowly(&mut self, selector: &str) {
+        let (x, y, width, height) = self.bounds(selector);
+        self.click_slowly_at((x + width / 2.0, y + height / 2.0));
+    }
+
+    /// The same for a point of the window.
+    pub fn click_slowly_at(&mut self, (x, y): (f64, f64)) {
+        let button =
+            |kind| json!({"type": kind, "x": x, "y": y, "button": "left", "clickCount": 1});
+        self.point_at((x, y));
+        self.call("Input.dispatchMouseEvent", button("mousePressed"));
+        sleep(Duration::from_millis(300));
+        self.call("Input.dispatchMouseEvent", button("mouseReleased"));
+        self.settle();
+    }
+
     /// Scrolls an element into the window, and returns its left and upper edge, width and height.
     pub fn bounds(&mut self, selector: &str) -> (f64, f64, f64, f64) {
         let place = format!(

@@ -17,7 +17,7 @@ fn scenario([a, b]: [&str; 2], beam: &str, job: &str, more: &str) -> String {
     };
     format!(
         "version: 1\nname: reasons\nmapping: {{t: [rover, drone]}}\nmission: {{}}\n\
-         routes: {{objective: makespan, max_length: battery}}\n\
+         routes: {{objective: makespan, max_length: {{attribute: battery}}}}\n\
          container:\n  range: 500\n  nodes:\n    a: {{type: rover, speed: 1, battery: 999, x: 0, y: 0, {a}}}\n    \
          b: {{type: drone, speed: 1, x: 100, y: 0, {b}}}\n\
          request: {{nodes: {{beam: {{type: t, x: 50, y: 0, duration: 30, {beam}}}{job}}}}}\n{more}\n"
