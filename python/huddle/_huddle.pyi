@@ -82,6 +82,7 @@ class Node:
         """In a mission, the tasks believed to be open.
 
         Each has its `position`, `earliest`, `latest` and `duration`, and its team: `robots` and `types`.
+        A delivery has its `destination`.
         """
     @property
     def tasks_are_announced(self) -> bool:
@@ -294,6 +295,7 @@ class Seat:
     free: dict[str, float]
     def position(self) -> tuple[float, float, float]: ...
     def route(self) -> list[str]: ...
+    def travel_time(self, a: str, b: str) -> float: ...
     def record(self, name: str, number: float) -> None: ...
 
 class HeldFile:

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use huddle_sim::agent::{JobEvent, JobId};
 use huddle_sim::event::{EventKind, ValueName};
 use huddle_sim::missions::Onboard;
-use huddle_sim::model::route::{Place, Route, Task};
-use huddle_sim::model::{Credits, Local, Necessity, RequestId, Tender};
+use huddle_sim::model::route::Route;
+use huddle_sim::model::{Local, Necessity, RequestId, Tender};
 use huddle_sim::plan::SECOND;
 use pyo3::exceptions::{PyNotImplementedError, PyValueError};
 use pyo3::prelude::*;
@@ -14,6 +14,7 @@ use pyo3::sync::PyOnceLock;
 use pyo3::types::{PyDict, PyMappingProxy, PyString, PyTuple};
 
 use crate::agent::Names;
+use crate::travel_time::{Traveller, no_robot};
 use crate::value::{copied, deep_copy, set_item};
 use crate::{paths, request};
 
@@ -174,28 +175,6 @@ impl Node {
 
     pub fn robot(&self) -> PyResult<&Onboard> {
         self.robot.as_ref().ok_or_else(no_mission)
-    }
-
-    /// Where a robot arrives for what has a name, and from where it travels on. It sets off at `own`.
-    fn places(&self, name: &Bound<'_, PyString>, own: Place) -> PyResult<[Place; 2]> {
-        let site = self.site()?;
-        let travel = site.tender.travel();
-        if let Ok(id) = site.request(name)
-            && self.robot.as_ref().is_none_or(|robot| robot.knows(id))
-            && let node = &site.tender.request.nodes[id.index()]
-            && let Ok(task) = Task::read(travel, id, node, Credits::ZERO)
-        {
-            return Ok([task.place, task.last_place()]);
-        }
-        if name.as_any().eq(&site.name)? {
-            return Ok([own; 2]);
-        }
-        let place = travel.find(&name.to_cow()?).ok_or_else(|| {
-            let text =
-                format!("`{name}` is neither this robot, nor a task or a place that it knows");
-            PyValueError::new_err(text)
-        })?;
-        Ok([place; 2])
     }
 
     /// A route with its times; `None` if it is not feasible.
@@ -455,24 +434,26 @@ impl Node {
 
     /// The seconds that this robot needs from `a` to `b`; `inf` if there is no way. Each is
     /// the name of a task, of this robot for where it sets off, or of a node of the map or a row of
-    /// the matrix. The trip from a delivery begins at its destination.
-    fn travel_time(&self, a: &Bound<'_, PyString>, b: &Bound<'_, PyString>) -> PyResult<f64> {
+    /// the matrix. The trip from a delivery begins at its destination. In a mission, the robot sets off
+    /// where it is, or else where its work ends; on a map, it finishes its edge first.
+    fn travel_time<'py>(
+        &self,
+        a: &Bound<'py, PyString>,
+        b: &Bound<'py, PyString>,
+    ) -> PyResult<f64> {
         let site = self.site()?;
         let robot = match &self.robot {
             Some(onboard) => onboard.when_free(),
             None => site.tender.robot(site.local.host()),
         };
-        let robot = robot.ok_or_else(|| PyValueError::new_err("the node is not a robot"))?;
-        let [_, start] = self.places(a, robot.place)?;
-        let [end, _] = self.places(b, robot.place)?;
-        let travel = site.tender.travel();
-        match (travel.map(), start.node.zip(end.node)) {
-            // To keep the paths to any number of nodes would fill the memory.
-            (Some(map), Some((start, end))) if site.request(b).is_err() => {
-                Ok(map.distance_once(start, end) / robot.speed)
-            }
-            _ => Ok(travel.seconds(start, end, robot.speed)),
-        }
+        let traveller = Traveller {
+            name: &site.name,
+            tender: &site.tender,
+            robot: robot.ok_or_else(no_robot)?,
+            rest_of_edge: self.robot.as_ref().map_or(0, Onboard::rest_of_edge),
+        };
+        let is_known = |task: &RequestId| self.robot.as_ref().is_none_or(|it| it.knows(*task));
+        traveller.seconds([a, b], |name| site.request(name).ok().filter(is_known))
     }
 
     /// Whether all nodes start anew when a neighbour comes or goes, under the reliable transport.
@@ -622,7 +603,8 @@ impl Node {
         Ok((place.x, place.y, place.z))
     }
 
-    /// In a mission, the tasks that this robot believes to be open, each with its `position`, and its
+    /// In a mission, the tasks that this robot believes to be open, each with its `position`, the
+    /// `destination` of a delivery, and its
     /// `earliest`, `latest` and `duration` in seconds. `robots` is the size of its team, and `types` the
     /// same by type, if it asks for types. These details cannot be changed.
     fn open_tasks<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyDict>> {
@@ -689,7 +671,7 @@ impl Node {
     }
 
     /// In a mission, the task on which this robot works, if any. That work is lost unless its route
-    /// still begins with it.
+    /// still begins with it. A robot that carries a delivery cannot turn away.
     fn working_on(&self) -> PyResult<Option<&str>> {
         let request = &self.site()?.tender.request;
         Ok(self.robot()?.working_on().map(|task| request.name(task)))

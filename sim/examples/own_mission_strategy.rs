@@ -4,7 +4,7 @@
 
 use huddle_sim::Registry;
 use huddle_sim::missions::log::MissionLog;
-use huddle_sim::missions::{self, MissionEvent, MissionStrategy, Onboard, Radio};
+use huddle_sim::missions::{self, MissionEvent, MissionStrategy, Onboard, Radio, next_visit};
 use huddle_sim::parameter::{StrategySpec, WorkKinds};
 use huddle_sim::plan::SECOND;
 use huddle_sim::runtime::Control;
@@ -28,13 +28,9 @@ impl MissionStrategy for Shares {
         let own = robot
             .open_tasks()
             .filter(|task| task.index() % self.robots == robot.id().index());
-        let here = robot.position();
-        let tasks = own.filter_map(|task| robot.task(task));
-        let nearest = tasks.min_by(|one, other| {
-            here.distance(one.place)
-                .total_cmp(&here.distance(other.place))
-        });
-        let route = Vec::from_iter(nearest.map(|task| task.request));
+        let visits = own.filter_map(|task| next_visit(robot, task));
+        let nearest = visits.min_by_key(|visit| visit.arrives);
+        let route = Vec::from_iter(nearest.map(|visit| visit.task.request));
         robot
             .set_route(route)
             .expect("it can do one task that it bids on");
