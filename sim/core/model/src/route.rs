@@ -250,7 +250,7 @@ impl Robot {
     }
 
     /// The visit of a task after another one, or at the beginning of a route. It may be too late.
-    #[inline]
+    #[inline(always)]
     pub fn visit(&self, travel: &Travel, previous: Option<&Visit>, task: Task) -> Visit {
         let (from, leaves, travelled) = match previous {
             Some(visit) => (visit.task.last_place(), visit.ends(), visit.travelled),
@@ -271,21 +271,25 @@ impl Robot {
     }
 
     /// The trip from the place of a task to its destination; nothing if it is no delivery.
-    #[inline]
+    #[inline(always)]
     pub fn delivery(&self, travel: &Travel, task: &Task) -> Trip {
-        let trip = |to| travel.trip(task.place, to, self.speed);
-        task.destination.map(trip).unwrap_or_default()
+        match task.destination {
+            Some(to) => travel.trip(task.place, to, self.speed),
+            None => Trip::default(),
+        }
     }
 
     /// The trip from a place to its end point; nothing if it has none.
-    #[inline]
+    #[inline(always)]
     pub fn way_home(&self, travel: &Travel, from: Place) -> Trip {
-        let trip = |end| travel.trip(from, end, self.speed);
-        self.end.map(trip).unwrap_or_default()
+        match self.end {
+            Some(end) => travel.trip(from, end, self.speed),
+            None => Trip::default(),
+        }
     }
 
     /// The end of a route whose last visit this is.
-    #[inline]
+    #[inline(always)]
     pub fn finish(&self, travel: &Travel, last: &Visit) -> Finish {
         let way_home = self.way_home(travel, last.task.last_place());
         Finish {

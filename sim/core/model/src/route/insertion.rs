@@ -156,7 +156,11 @@ impl OpenRoute {
             robot.visit(travel, visits[..position].last(), task),
         );
         for later in position + 1..visits.len() {
-            visits[later] = robot.visit(travel, Some(&visits[later - 1]), visits[later].task);
+            // Its task is large, and stays as it is.
+            let moved = robot.visit(travel, Some(&visits[later - 1]), visits[later].task);
+            let visit = &mut visits[later];
+            (visit.arrives, visit.starts) = (moved.arrives, moved.starts);
+            (visit.travelled, visit.worth) = (moved.travelled, moved.worth);
         }
         self.prepare(position);
     }
@@ -233,27 +237,44 @@ impl OpenRoute {
         &self,
         prospect: &Prospect,
         positions: Range<usize>,
+        floor: Score,
+    ) -> Option<Insertion> {
+        // Planners spend most of their time here. With constants, the compiler makes a copy of the loop
+        // that has no case for maps, matrices or deliveries.
+        if self.is_reversible && prospect.task.destination.is_none() {
+            self.best_with(&Travel::Straight, true, prospect, positions, floor)
+        } else {
+            self.best_with(&self.route.travel, false, prospect, positions, floor)
+        }
+    }
+
+    #[inline(always)]
+    fn best_with(
+        &self,
+        travel: &Travel,
+        is_reversible: bool,
+        prospect: &Prospect,
+        positions: Range<usize>,
         mut floor: Score,
     ) -> Option<Insertion> {
         let task = &prospect.task;
         let mut best = None;
         let mut max_detour = self.max_detour(task, floor);
-        let is_reversible = self.is_reversible && task.destination.is_none();
-        let mut onward = self.there(task, positions.start);
+        let mut onward = self.there(travel, task, positions.start);
         for position in positions {
             let there = if is_reversible {
                 onward
             } else {
-                self.there(task, position)
+                self.there(travel, task, position)
             };
-            onward = self.onward(task, position);
+            onward = self.onward(travel, task, position);
             let detour = there + prospect.carried + onward - self.legs[position].length;
             if detour > max_detour
-                || self.bound_of(prospect, position, there, detour, floor) <= floor
+                || self.bound_of(travel, prospect, position, there, detour, floor) <= floor
             {
                 continue;
             }
-            if let Some(bid) = self.bid_at(task, position, detour)
+            if let Some(bid) = self.bid_at(travel, task, position, detour)
                 && bid > floor
             {
                 best = Some(Insertion { position, bid });
@@ -265,17 +286,19 @@ impl OpenRoute {
     }
 
     /// The distance to a task from where the leg at a position begins.
-    #[inline]
-    fn there(&self, task: &Task, position: usize) -> f64 {
+    #[inline(always)]
+    fn there(&self, travel: &Travel, task: &Task, position: usize) -> f64 {
         let from = self.legs[position].from;
-        self.route.travel.distance(from, task.place)
+        travel.distance(from, task.place)
     }
 
     /// The distance from a task to where the leg at a position leads.
-    #[inline]
-    fn onward(&self, task: &Task, position: usize) -> f64 {
-        let distance = |to| self.route.travel.distance(task.last_place(), to);
-        destination(&self.route, position).map_or(0.0, distance)
+    #[inline(always)]
+    fn onward(&self, travel: &Travel, task: &Task, position: usize) -> f64 {
+        match destination(&self.route, position) {
+            Some(to) => travel.distance(task.last_place(), to),
+            None => 0.0,
+        }
     }
 
     /// A longer detour is infeasible, or gives no bid above `floor`.
@@ -303,18 +326,20 @@ impl OpenRoute {
     pub(super) fn bound(&self, prospect: &Prospect, position: usize, floor: Score) -> Score {
         let task = &prospect.task;
         let leg = &self.legs[position];
-        let there = self.there(task, position);
-        let detour = there + prospect.carried + self.onward(task, position) - leg.length;
+        let travel = &self.route.travel;
+        let there = self.there(travel, task, position);
+        let detour = there + prospect.carried + self.onward(travel, task, position) - leg.length;
         if detour > self.max_detour(task, floor) {
             return floor;
         }
-        self.bound_of(prospect, position, there, detour, floor)
+        self.bound_of(travel, prospect, position, there, detour, floor)
     }
 
     /// The same, given the distance to the task and the detour.
     #[inline(always)]
     fn bound_of(
         &self,
+        travel: &Travel,
         prospect: &Prospect,
         position: usize,
         there: f64,
@@ -322,9 +347,8 @@ impl OpenRoute {
         floor: Score,
     ) -> Score {
         let task = &prospect.task;
-        if self.route.travel.has_shortcuts() {
-            let bid = self.bid_at(task, position, detour);
-            return bid.map_or(floor, |bid| bid.max(floor));
+        if travel.has_shortcuts() {
+            return self.exact_bound(task, position, detour, floor);
         }
         let leg = &self.legs[position];
         let journey = there * self.pace - ROUNDING;
@@ -368,13 +392,17 @@ impl OpenRoute {
         floor.max(self.objective.score_of(1, gain, Finish { length, ends }))
     }
 
+    /// The bound where no cheaper one holds: the bid itself.
+    #[inline(never)]
+    fn exact_bound(&self, task: &Task, position: usize, detour: f64, floor: Score) -> Score {
+        let bid = self.bid_at(&self.route.travel, task, position, detour);
+        bid.map_or(floor, |bid| bid.max(floor))
+    }
+
     /// The bid for a task at a position; `None` if the route is then infeasible.
-    fn bid_at(&self, task: &Task, position: usize, detour: f64) -> Option<Score> {
-        let Route {
-            travel,
-            robot,
-            visits,
-        } = &self.route;
+    #[inline(always)]
+    fn bid_at(&self, travel: &Travel, task: &Task, position: usize, detour: f64) -> Option<Score> {
+        let Route { robot, visits, .. } = &self.route;
         let visit = robot.visit(travel, visits[..position].last(), *task);
         let mut gain = visit.worth;
         let ends = match visits.get(position) {

@@ -52,15 +52,26 @@ impl Travel {
     /// The length of the trip between two places; infinite if there is no way.
     #[inline(always)]
     pub fn distance(&self, from: Place, to: Place) -> f64 {
+        if self.is_euclidean() {
+            return from.distance(to);
+        }
+        self.look_up(from.node, to.node)
+    }
+
+    /// The length of the trip between two nodes or rows. It is not inlined, so that straight lines
+    /// can be.
+    #[inline(never)]
+    fn look_up(&self, from: Option<u32>, to: Option<u32>) -> f64 {
+        let [from, to] = [from, to].map(|node| node.expect("trips begin and end at nodes"));
         match self {
-            Self::Straight => from.distance(to),
-            Self::Map(map) => map.distance(node_of(from), node_of(to)),
-            Self::Matrix(matrix) => matrix.distance(node_of(from), node_of(to)),
+            Self::Map(map) => map.distance(from, to),
+            Self::Matrix(matrix) => matrix.distance(from, to),
+            Self::Straight => unreachable!("straight lines have no nodes"),
         }
     }
 
     /// The trip between two places for a robot of some speed.
-    #[inline]
+    #[inline(always)]
     pub fn trip(&self, from: Place, to: Place, speed: f64) -> Trip {
         let length = self.distance(from, to);
         Trip {
@@ -102,8 +113,12 @@ impl Travel {
     }
 
     /// How near two tasks are: the shorter of the trips from the end of one to the other.
+    #[inline]
     pub fn gap(&self, one: &Task, other: &Task) -> f64 {
         let there = self.distance(one.last_place(), other.place);
+        if self.is_euclidean() && one.destination.is_none() && other.destination.is_none() {
+            return there;
+        }
         there.min(self.distance(other.last_place(), one.place))
     }
 

@@ -184,6 +184,7 @@ impl<'a> Moves<'a> {
     }
 
     /// How near two sites are.
+    #[inline(always)]
     fn gap(&self, one: usize, other: usize) -> f64 {
         if one == other {
             // Even a delivery, which ends elsewhere, is nearest to itself.
