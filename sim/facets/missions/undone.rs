@@ -1,15 +1,23 @@
 //! Says why each task of a mission is not done.
 
+mod history;
 mod shifts;
 mod team;
 
 use huddle_missions::Briefing;
-use huddle_missions::log::{MissionLog, Obstacle};
-use huddle_problem::model::RequestId;
+use huddle_missions::log::{MissionLog, Obstacle, Visit};
+use huddle_problem::model::{ContainerId, RequestId};
+use huddle_problem::plan::Nanos;
 use huddle_problem::run::Run;
+use huddle_problem::wording::{count, list};
+use huddle_screen::wording::at_most;
 use indexmap::IndexMap;
+use itertools::Itertools;
 
 use crate::routes::limits::RouteLimits;
+
+/// More robots are only counted.
+const MAX_NAMED: usize = 4;
 
 /// Each task that is not done, with the reason.
 pub fn reasons(briefing: &Briefing, log: &MissionLog, run: &Run) -> IndexMap<String, String> {
@@ -43,6 +51,16 @@ struct Undone<'a> {
 
 impl Undone<'_> {
     fn reason_of_robot(&self, obstacle: Obstacle) -> String {
+        if let Some(state) = self.work_under_way().or_else(|| self.wait_for_window()) {
+            return state;
+        }
+        if obstacle == Obstacle::Down {
+            let back = |robot| Some((self.comes_back(robot, self.log.ended_at)?, robot));
+            if let Some((at, robot)) = self.candidates().filter_map(back).min() {
+                let (name, at) = (self.name(robot), self.limits.moment(at));
+                return format!("{}, but {name} is back at {at}", in_words(obstacle));
+            }
+        }
         if obstacle == Obstacle::OutOfReach {
             let nodes = self.briefing.instance.container.nodes();
             let alone = nodes.filter_map(|it| Some((it, self.briefing.route_to(it, self.task)?)));
@@ -51,6 +69,62 @@ impl Undone<'_> {
             }
         }
         self.in_words(obstacle).to_owned()
+    }
+
+    /// The visits of the robots that are at the task, or carry it, when the run ends.
+    fn present(&self) -> impl Iterator<Item = &Visit> {
+        let visits = self.log.under_way.iter().map(|it| &self.log.visits[*it]);
+        visits.filter(|visit| visit.task == self.task)
+    }
+
+    /// Who works on the task or carries it when the run ends, if anybody does.
+    fn work_under_way(&self) -> Option<String> {
+        let has_passed = |time: &Nanos| *time <= self.log.ended_at;
+        let working = self
+            .present()
+            .filter(|it| it.started.as_ref().is_some_and(has_passed));
+        let working = working.collect_vec();
+        let first = working.first()?;
+        let (state, since) = match first.left.filter(has_passed) {
+            Some(left) => ("being carried", left),
+            None => ("being worked on", first.started?),
+        };
+        Some(format!(
+            "{state} by {} since {}",
+            self.names(&working.iter().map(|it| it.robot).collect_vec()),
+            self.limits.moment(since)
+        ))
+    }
+
+    /// Who is at the task when the run ends, if anybody is and its window is not yet open.
+    fn wait_for_window(&self) -> Option<String> {
+        let opens = self.briefing.tasks[self.task.index()].earliest;
+        let waiting = self.present().map(|it| it.robot).collect_vec();
+        if waiting.is_empty() || opens <= self.log.ended_at {
+            return None;
+        }
+        Some(format!(
+            "{} there for its window, which opens at {}",
+            self.subject(&waiting, ["waits", "wait"]),
+            self.limits.moment(opens)
+        ))
+    }
+
+    fn name(&self, robot: ContainerId) -> &str {
+        self.briefing.instance.container.name(robot)
+    }
+
+    fn names(&self, robots: &[ContainerId]) -> String {
+        let names = robots.iter().map(|robot| self.name(*robot).to_owned());
+        list(&at_most(MAX_NAMED, names, |more| {
+            format!("{} more", count(more))
+        }))
+    }
+
+    /// The names of robots, and the form of a verb that suits their number.
+    fn subject(&self, robots: &[ContainerId], [singular, plural]: [&str; 2]) -> String {
+        let verb = if robots.len() == 1 { singular } else { plural };
+        format!("{} {verb}", self.names(robots))
     }
 
     fn in_words(&self, obstacle: Obstacle) -> &'static str {

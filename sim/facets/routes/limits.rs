@@ -90,9 +90,10 @@ impl RouteLimits<'_> {
                 Limit::ShiftEnds,
                 after(finish.ends, robot.latest)?,
                 format!(
-                    "{name} would be done at {}{}, and its shift ends at {}",
+                    "{name} would be done at {}{}{}, and its shift ends at {}",
                     self.moment(finish.ends),
                     self.hidden_delay(finish.ends, robot.latest?),
+                    last_trips(route).map_or_else(String::new, |trips| format!(", with {trips}")),
                     self.moment(robot.latest?)
                 ),
             ),
@@ -155,6 +156,20 @@ impl RouteLimits<'_> {
             ""
         }
     }
+}
+
+/// How long a robot with only one task drives after the work, if it does: `50 s for the way home`.
+pub(crate) fn last_trips(route: &Route) -> Option<String> {
+    let visit = route.visits[0];
+    let trips = [
+        (visit.carries, "the delivery"),
+        (route.finish().ends - visit.ends(), "the way home"),
+    ];
+    let trips = trips.into_iter().filter(|(time, _)| *time > 0);
+    let mut trips =
+        trips.map(|(time, trip)| format!("{} for {trip}", milliseconds(crate::milliseconds(time))));
+    let trips = trips.join(" and ");
+    (!trips.is_empty()).then_some(trips)
 }
 
 /// The trip for which there is no way, on the route of a robot with only one task.

@@ -8,6 +8,7 @@ use huddle_problem::wording::counted;
 use itertools::Itertools;
 
 use super::Undone;
+use crate::routes::limits::last_trips;
 
 /// When a robot that does nothing else can start the task.
 struct Availability {
@@ -17,6 +18,8 @@ struct Availability {
     /// Any later, it would not be done within its shift.
     until: Nanos,
     shift: (Nanos, Option<Nanos>),
+    /// The trips after the work that must fit into the shift, in words.
+    last_trips: Option<String>,
 }
 
 impl Undone<'_> {
@@ -38,12 +41,15 @@ impl Undone<'_> {
                 moment(late.shift.0)
             )
         } else {
+            let trips = early.last_trips.as_ref();
+            let trips = trips.map(|trips| format!(", and it needs {trips}"));
             format!(
                 "{other} cannot be there before {}, and {one} must start by {}, since its shift \
-                 ends at {}",
+                 ends at {}{}",
                 moment(late.from),
                 moment(early.until),
-                moment(ends)
+                moment(ends),
+                trips.unwrap_or_default()
             )
         };
         Some(format!(
@@ -63,6 +69,7 @@ impl Undone<'_> {
             from,
             until: latest.map_or(Nanos::MAX, |it| from + (it - route.finish().ends)),
             shift: (route.robot.earliest, latest),
+            last_trips: last_trips(&route),
         })
     }
 }

@@ -5,21 +5,19 @@ use huddle_problem::model::ContainerId;
 use huddle_problem::model::order::OrderItems;
 use huddle_problem::model::route::{Infeasible, Route};
 use huddle_problem::plan::Nanos;
-use huddle_problem::wording::{amount, count, counted, list};
+use huddle_problem::wording::{amount, counted, list};
 use huddle_screen::wording::at_most;
 use itertools::{Itertools, chain};
 
-use super::Undone;
-
-/// More robots are only counted.
-const MAX_NAMED: usize = 4;
+use super::{MAX_NAMED, Undone};
 
 impl Undone<'_> {
     pub(super) fn reason_of_team(&self, obstacle: Obstacle) -> String {
+        if let Some(work) = self.work_under_way() {
+            return work;
+        }
         let shortage = self.log.shortages.get(&self.task);
-        let mut standstills = self.log.standstills.iter();
-        let standstill = standstills.find(|it| it.task == self.task);
-        let standstill = standstill.map(|it| it.describe(&self.briefing.instance));
+        let wait = self.wait();
 
         // If the team could never form, what happened in the mission does not matter.
         let from_the_start = match shortage {
@@ -28,11 +26,11 @@ impl Undone<'_> {
         };
         if let Some(cause) = from_the_start {
             let cause = cause + &self.limits.times_of(self.task);
-            return chain(standstill, [cause]).join("; ");
+            return chain(wait, [cause]).join("; ");
         }
 
         let state = match obstacle {
-            _ if standstill.is_some() => standstill,
+            _ if wait.is_some() => wait,
             Obstacle::Expired => Some(self.who_came_in_time()),
             Obstacle::NotAppeared | Obstacle::OutsideArea | Obstacle::Undiscovered => {
                 Some(self.in_words(obstacle).to_owned())
@@ -41,18 +39,36 @@ impl Undone<'_> {
             _ if shortage.is_some() => None,
             _ => Some(self.in_words(obstacle).to_owned()),
         };
-        chain(state, shortage.map(|it| self.who_is_missing(it))).join("; ")
+        // A robot that is up again may have been down just when the others could have met it.
+        let closes = self.briefing.tasks[self.task.index()].latest;
+        let lost_at = match shortage {
+            Some(shortage) => shortage.at,
+            None if obstacle == Obstacle::Expired => closes,
+            None => None,
+        };
+        let outages = lost_at.into_iter().flat_map(|at| self.past_outages(at));
+        chain!(state, shortage.map(|it| self.who_is_missing(it)), outages).join("; ")
     }
 
-    pub(super) fn name(&self, robot: ContainerId) -> &str {
-        self.briefing.instance.container.name(robot)
-    }
-
-    fn names(&self, robots: &[ContainerId]) -> String {
-        let names = robots.iter().map(|robot| self.name(*robot).to_owned());
-        list(&at_most(MAX_NAMED, names, |more| {
-            format!("{} more", count(more))
-        }))
+    /// Who waits at the task when the run ends, and for what.
+    fn wait(&self) -> Option<String> {
+        let mut standstills = self.log.standstills.iter();
+        let Some(standstill) = standstills.find(|it| it.task == self.task) else {
+            return self.wait_for_window();
+        };
+        let for_team = standstill.describe(&self.briefing.instance);
+        Some(match self.wait_for_window() {
+            None => for_team,
+            Some(for_window) if standstill.elsewhere.is_empty() => {
+                let missing = standstill.missing.iter().map(|it| it.robots as u64).sum();
+                format!(
+                    "{for_window}; the team still lacks {}",
+                    counted(missing, "robot")
+                )
+            }
+            // Robots that wait for each other will not start when the window opens.
+            Some(for_window) => format!("{for_window}; {for_team}"),
+        })
     }
 
     /// For a task that has expired.
@@ -80,10 +96,16 @@ impl Undone<'_> {
             )
         };
         let closes = self.briefing.tasks[self.task.index()].latest;
-        format!(
+        let closes = closes.unwrap_or_default();
+        let expired = format!(
             "expired: its window closed at {}, and {what}",
-            self.limits.moment(closes.unwrap_or_default())
-        )
+            self.limits.moment(closes)
+        );
+        // A shortage names the robots itself, each with its limit.
+        if self.log.shortages.contains_key(&self.task) {
+            return expired;
+        }
+        chain([expired], self.other_work(closes, &came)).join("; ")
     }
 
     fn who_is_missing(&self, shortage: &Shortage) -> String {
@@ -105,12 +127,20 @@ impl Undone<'_> {
             } else {
                 format!("only {}", self.names(&able))
             };
+            let hindered = shortage.hindered.iter().filter(|it| has_role(it.robot));
+            let hindered = hindered.collect_vec();
+            let comes_back = |it: &Hindrance, at| {
+                it.obstacle == Obstacle::Down && self.comes_back(it.robot, at).is_some()
+            };
             let found = match shortage.at {
+                Some(at) if hindered.iter().any(|it| comes_back(it, at)) => {
+                    let verb = if able.len() > 1 { "were" } else { "was" };
+                    format!("at {}, {who} {verb} available", self.limits.moment(at))
+                }
                 Some(at) => format!("at {}, {who} could still do it", self.limits.moment(at)),
                 None => format!("{who} can do it"),
             };
-            let hindered = shortage.hindered.iter().filter(|it| has_role(it.robot));
-            let causes = self.causes(hindered.collect(), shortage.at.unwrap_or_default());
+            let causes = self.causes(hindered, shortage.at.unwrap_or_default());
             sentences.push(format!("it needs {needed}, but {found}: {causes}"));
         }
         sentences.join("; ")
@@ -158,12 +188,15 @@ impl Undone<'_> {
 
     /// For a robot that is down at this time.
     fn outage(&self, robot: ContainerId, at: Nanos) -> String {
-        let outages = self.run.events().map(|events| events.outages(robot));
-        let beginnings = outages.into_iter().flatten().map(|(from, _)| from);
+        let beginnings = self.outages(robot).into_iter().map(|(from, _)| from);
         let name = self.name(robot);
-        match beginnings.filter(|from| *from <= at).max() {
+        let down = match beginnings.filter(|from| *from <= at).max() {
             Some(from) if from > 0 => format!("{name} went down at {}", self.limits.moment(from)),
             _ => format!("{name} was down from the start"),
+        };
+        match self.comes_back(robot, at) {
+            Some(back) => format!("{down}, and is back at {}", self.limits.moment(back)),
+            None => down,
         }
     }
 
@@ -199,6 +232,11 @@ impl Undone<'_> {
                     self.limits.moment(robot.earliest)
                 ))
             }
+            Infeasible::Late(_) => Some(format!(
+                "{}, and the window closes at {}",
+                self.limits.why_not(node, route)?,
+                self.limits.moment(route.visits[0].task.latest?)
+            )),
             Infeasible::TooLong if robot.max_length < Some(0.0) => Some(format!(
                 "the `max_length` of {name} is used up before the end of its edge"
             )),

@@ -102,6 +102,120 @@ fn the_reason_names_the_robots_and_their_limit() {
     }
 }
 
+/// The reason for `beam` under the default strategy.
+fn reason(scenario: &str) -> String {
+    let summary = summary(scenario);
+    summary["not_done"]["beam"].as_str().unwrap().to_owned()
+}
+
+#[test]
+fn a_stopped_run_says_what_the_robots_were_doing() {
+    let carried = "to_x: 50, to_y: 100";
+    for (b, beam, until, expected) in [
+        ("", "robots: 2", 60, "being worked on by a and b since 50 s"),
+        ("earliest: 99", "", 60, "being worked on by a since 50 s"),
+        (
+            "earliest: 999",
+            carried,
+            60,
+            "being worked on by a since 50 s",
+        ),
+        (
+            "earliest: 999",
+            carried,
+            90,
+            "being carried by a since 80 s",
+        ),
+        (
+            "earliest: 999",
+            "earliest: 100",
+            70,
+            "a waits there for its window, which opens at 100 s",
+        ),
+        (
+            "",
+            "robots: 2, earliest: 100",
+            70,
+            "a and b wait there for its window, which opens at 100 s",
+        ),
+        (
+            "earliest: 30",
+            "robots: 2, earliest: 100",
+            70,
+            "a waits there for its window, which opens at 100 s; the team still lacks 1 robot",
+        ),
+        (
+            "earliest: 30",
+            "robots: 2",
+            70,
+            "a waits there for 1 more robot",
+        ),
+    ] {
+        let more = format!("run: {{until: {{time: {until}s}}}}");
+        assert_eq!(reason(&scenario(["", b], beam, "", &more)), expected);
+    }
+}
+
+#[test]
+fn a_robot_that_comes_back_is_told_from_one_that_is_gone() {
+    let back = ", lasts: 30s";
+    for (beam, lasts, expected) in [
+        (
+            "robots: 2",
+            back,
+            "at 30 s, only a was available: b went down at 20 s, and is back at 50 s",
+        ),
+        (
+            "robots: 2",
+            "",
+            "only a could still do it: b went down at 20 s",
+        ),
+        ("only: [b]", back, "are down, but b is back at 50 s"),
+        ("only: [b]", "", "are down"),
+    ] {
+        let more = format!("events: [{{at: 20s, crash: b{lasts}}}]\nrun: {{until: {{time: 30s}}}}");
+        let reason = reason(&scenario(["", ""], beam, "", &more));
+        assert!(reason.ends_with(expected), "{reason}");
+    }
+}
+
+#[test]
+fn the_reason_names_what_has_used_up_the_time() {
+    let free = ["", ""];
+    let two = "robots: 2";
+    let crash = "events: [{at: 10s, crash: b, lasts: 200s}]";
+    let crashes = "events: [{at: 5s, crash: b, lasts: 1s}, {at: 30s, crash: b, lasts: 30s}]";
+    let returning =
+        |robots| scenario(robots, two, "", "").replace("makespan", "makespan, return: true");
+    let first = "first: {type: t, x: 50, y: 0, robots: 2, duration: 30, latest: 50}, beam";
+    for (text, expected) in [
+        (
+            scenario(["latest: 100", ""], two, "", crash),
+            "the shift of a ended at 100 s; b was down from 10 s to 210 s",
+        ),
+        (
+            scenario(free, "robots: 2, latest: 70", "", crashes),
+            "b would be there at 81 s, and the window closes at 70 s; \
+             b was down from 5 s to 6 s and from 30 s to 60 s",
+        ),
+        (
+            returning(["latest: 100", ""]),
+            "a would be done at 130 s, with 50 s for the way home, and its shift ends at 100 s",
+        ),
+        (
+            returning(["latest: 150", "earliest: 50"]),
+            "a must start by 70 s, since its shift ends at 150 s, and it needs 50 s for the way home",
+        ),
+        (
+            scenario(free, "robots: 2, earliest: 55, latest: 60", "", "").replace("beam", first),
+            "no robot came in time; a and b were busy with first from 50 s to 80 s",
+        ),
+    ] {
+        let reason = reason(&text);
+        assert!(reason.contains(expected), "{reason}");
+    }
+}
+
 #[test]
 fn the_tables_confirm_each_reason_of_random_missions_also_if_they_are_stopped() {
     let kinds = [

@@ -4,7 +4,7 @@ use huddle_sim::event::{Event, EventKind};
 use itertools::Itertools;
 use serde_json::Value;
 
-use super::{EPSILON, Judge, apart};
+use super::{EPSILON, Judge, Visit, apart};
 use crate::missions::random::Task;
 
 impl Judge<'_> {
@@ -24,6 +24,14 @@ impl Judge<'_> {
             let has_expired = closes < self.ended && !is_held;
             expired += u64::from(has_expired);
             assert!(has_expired || !reason.contains("expired"));
+            if reason.starts_with("being worked on") {
+                self.statement(reason, number, self.ended, events);
+            }
+            let visits = self.visits.iter().filter(|it| it.task == number);
+            let mut work = visits.filter(|it| it.started.is_some_and(|at| at < self.ended));
+            if is_held && work.any(|it| it.ended == self.ended) {
+                assert!(!reason.contains("on the route"));
+            }
             if task.team.size() == 1 {
                 continue;
             }
@@ -97,6 +105,46 @@ impl Judge<'_> {
                 robots,
                 came.map(|it| it.robot).unique().take(4).collect_vec()
             );
+        } else if text.starts_with("being worked on") {
+            for robot in robots {
+                let visit = visits().rfind(|it| it.robot == robot).unwrap();
+                assert_time(after(" since ").unwrap(), visit.started.unwrap());
+                assert!((visit.ended - self.ended).abs() < EPSILON);
+            }
+        } else if let Some(rest) = after("for its window, which opens at ") {
+            let opens = task.window.unwrap().0.max(task.appears);
+            assert_time(rest, opens);
+            assert!(self.ended < opens);
+            for robot in robots {
+                let visit = visits().rfind(|it| it.robot == robot).unwrap();
+                assert!(visit.started.is_none() && (visit.ended - self.ended).abs() < EPSILON);
+            }
+        } else if let Some(rest) = after(" busy with t") {
+            let other: usize = rest.split(' ').next().unwrap().parse().unwrap();
+            let is_told = |visit: &&Visit| {
+                let started = visit.started.unwrap_or(f64::INFINITY);
+                visit.task == other && started <= task.window.unwrap().1 + EPSILON
+            };
+            for robot in robots {
+                let mut own = self.visits.iter().filter(|it| it.robot == robot);
+                let visit = own.rfind(is_told).unwrap();
+                assert_time(after(" from ").unwrap(), visit.started.unwrap());
+                assert_time(after(" to ").unwrap(), visit.ended);
+            }
+        } else if text.ends_with("did not get there") {
+            let mut came = visits().filter(|it| it.outcome != "late");
+            assert!(came.all(|it| !robots.contains(&it.robot)));
+        } else if text.contains(" was down ") && text.contains(" to ") {
+            for span in text.split("from ").skip(1) {
+                let until = span.split_once(" to ").unwrap().1;
+                let own = events.iter().filter(|it| it.node.index() == robots[0]);
+                let mut restarts = own.filter(|it| matches!(it.kind, EventKind::Restarted { .. }));
+                assert!(restarts.any(|restart| {
+                    let back = restart.at as f64 / 1e9;
+                    let since = down_since(robots[0], back - EPSILON, events);
+                    is_about(until, back) && is_about(span, since.unwrap_or_default())
+                }));
+            }
         } else if let Some(rest) = after("was interrupted at ") {
             for robot in &robots {
                 let work = visits().rfind(|it| it.robot == *robot && it.started.is_some());
@@ -121,6 +169,7 @@ impl Judge<'_> {
         } else if let Some(rest) = after("went down at ") {
             let since = [-EPSILON, EPSILON].map(|it| down_since(robots[0], at + it, events));
             assert_time(rest, since[0].or(since[1]).unwrap());
+            assert!(after("is back at ").is_none_or(|back| seconds(back) >= 0.995 * at - 0.5));
         } else if text.contains("too little `kg` left") {
             let own = self.visits.iter().filter(|it| it.robot == robots[0]);
             let work = own.filter(|it| it.started.is_some_and(|started| started <= at + EPSILON));
@@ -206,10 +255,11 @@ fn seconds(text: &str) -> f64 {
 }
 
 /// Durations have three digits, and the clock whole seconds.
-fn assert_time(text: &str, expected: f64) {
+fn is_about(text: &str, expected: f64) -> bool {
     let tolerance = (0.005 * expected).max(0.5) + EPSILON;
-    assert!(
-        (seconds(text) - expected).abs() <= tolerance,
-        "{text}, not {expected}"
-    );
+    (seconds(text) - expected).abs() <= tolerance
+}
+
+fn assert_time(text: &str, expected: f64) {
+    assert!(is_about(text, expected), "{text}, not {expected}");
 }
