@@ -148,7 +148,7 @@ fn a_comparison_of_missions_says_who_did_which_task() {
     }
     assert!(order[0].starts_with("✓ completed"), "{order:?}");
     assert!(
-        order[1].starts_with("✗ exhausted with 1 task missed"),
+        order[1].starts_with("✗ exhausted with 1 task open"),
         "{order:?}"
     );
     tab.click("#compare");

@@ -60,6 +60,11 @@ fn a_run_that_is_cut_short_tells_expired_tasks_from_open_ones_at_each_level_of_r
         let mut tab = Browser::shared().open(&Run::of(WINDOWS, &options).page());
         let expected = ("2".to_owned(), "are open, 1 more expired".to_owned());
         assert_eq!(numbers(&mut tab)[1], expected, "{level}");
+        let page = tab.text("body");
+        assert!(
+            page.contains("2 open, 1 expired") && !page.contains("missed"),
+            "{page}"
+        );
     }
 }
 

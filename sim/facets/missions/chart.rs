@@ -41,7 +41,10 @@ fn begin<'a>(
     reading: &str,
 ) -> Option<(&'a MissionRecord, Scene)> {
     let summary = &recording.summary;
-    let title = screen::result(summary, &summary.sections.get()?);
+    let mut title = screen::result(summary, &summary.sections.get()?);
+    if !screen::is_completed(summary) {
+        title.insert_str(0, "Stopped early: ");
+    }
     let which = format!(
         "{} · {} · seed {} · {}",
         summary.scenario,

@@ -30,7 +30,7 @@ pub fn pending(summary: &Summary, mission: &MissionSummary) -> Option<String> {
         return None;
     }
     let missed = counted(mission.tasks_missed, "task");
-    if !summary.partial {
+    if is_completed(summary) {
         return Some(format!("{missed} missed"));
     }
     // Robots that were stopped have not failed at the tasks that are still open.
@@ -46,11 +46,15 @@ pub fn pending(summary: &Summary, mission: &MissionSummary) -> Option<String> {
     })
 }
 
+/// Whether the mission has ended by itself, since nothing more could be done.
+pub fn is_completed(summary: &Summary) -> bool {
+    summary.verdict == Verdict::Completed.name() && !summary.partial
+}
+
 fn tasks(summary: &Summary, mission: &MissionSummary) -> String {
     // Runs of 0.3.0 have a makespan even if they were cut short.
-    let is_completed = summary.verdict == Verdict::Completed.name() && !summary.partial;
     let after = match mission.makespan_ms {
-        Some(makespan) if is_completed && mission.tasks_done > 0 => {
+        Some(makespan) if is_completed(summary) && mission.tasks_done > 0 => {
             format!(" after {}", milliseconds(makespan))
         }
         _ => String::new(),

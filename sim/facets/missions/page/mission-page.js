@@ -249,7 +249,7 @@ function undoneTable(isShown) {
   return [
     element(
       "h3",
-      SUMMARY.partial ? "Left when it was stopped" : "Not done at the end",
+      isStopped() ? "Left when it was stopped" : "Not done at the end",
     ),
     foldedTable(
       "undone",
@@ -538,21 +538,25 @@ function outages() {
     }));
 }
 
+/** Whether the mission was interrupted, given up, or cut short by a limit. */
+const isStopped = () => SUMMARY.partial || SUMMARY.verdict === "exhausted";
+
 /** A mission that was stopped has neither failed nor succeeded. */
 function verdict() {
   const done = `${counted(SUMMARY.tasks_done, "task")} done`;
-  if (SUMMARY.partial) {
+  if (isStopped()) {
     const { open, expired } = countsAt(RUN.end);
     const counts = [
       done,
       `${formatNumber(open)} ${expired === null ? "not done" : "open"}`,
       expired && `${formatNumber(expired)} expired`,
     ];
-    const texts = [
-      `Interrupted after ${momentText(RUN.end)}`,
-      counts.filter(Boolean).join(", "),
+    return [
+      SUMMARY.partial
+        ? element("span", `Interrupted after ${momentText(RUN.end)}`)
+        : statusText(false, SUMMARY.verdict, "verdict"),
+      element("span", counts.filter(Boolean).join(", ")),
     ];
-    return texts.map((text) => element("span", text));
   }
   return [
     statusText(SUMMARY.verdict === "completed", SUMMARY.verdict, "verdict"),
