@@ -195,3 +195,13 @@ fn selecting_a_lot_highlights_its_line_of_prices() {
     }
     tab.assert_no_errors();
 }
+
+#[test]
+#[ignore = "needs a browser"]
+fn standing_bids_are_called_bids() {
+    let mut tab = Browser::shared().open(&run(SALE, "ascending", "price").page());
+    let sold = run(SALE, "ascending", "price").summary()["stitching"].clone();
+    tab.choose("#look", sold.as_object().unwrap().keys().next().unwrap());
+    assert!(!tab.inspected("bid").is_empty());
+    assert!(tab.inspected("credits").is_empty());
+}

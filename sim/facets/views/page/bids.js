@@ -165,7 +165,7 @@ function bidTable(key, bids, time, label) {
   return [
     foldedTable(
       key,
-      ["~holds it", heading, "#credits", "#since"],
+      ["~holds it", heading, "#bid", "#since"],
       bids,
       (bid) => bidRow(bid, time, label.of(bid)),
     ),
