@@ -590,7 +590,15 @@ fn a_study_claims_no_rate_of_welfare_that_the_total_contradicts() {
         let place = Place::with(&[("it.yaml", &text)]);
         let sweep = format!("sweep it.yaml --seeds 8 --vary events[0].at={times} -o out");
         let found = screen(&place, &sweep);
-        assert!(found.contains("in opposite directions"), "{found}");
+        let told = "welfare per second and total welfare differ in opposite directions";
+        assert!(
+            found
+                .split_whitespace()
+                .collect::<Vec<_>>()
+                .join(" ")
+                .contains(told),
+            "{found}"
+        );
         for claim in ["welfare per second +", "welfare per second -", "welfare +"] {
             assert!(!found.replace('−', "-").contains(claim), "{found}");
         }

@@ -7,7 +7,6 @@ use huddle_problem::model::order::{OrderItems, OrderSlice};
 use huddle_record::GraphRecord;
 use huddle_results::experiment::{
     Design, Factor, Results, Run, StoredStudy, Study, StudySummary, TRAFFIC, VariantSummary,
-    rank_of,
 };
 use indexmap::IndexMap;
 use itertools::{Itertools, chain};
@@ -430,7 +429,8 @@ impl<'a> Column<'a> {
         ))
     }
 
-    fn point(&self, variant: &VariantSummary) -> Option<Point> {
+    /// The mean of a variant with its interval, as they are drawn.
+    pub fn point(&self, variant: &VariantSummary) -> Option<Point> {
         let estimate = &variant.metrics.get(self.key)?.estimate;
         let mut ends = estimate.interval();
         if !self.is_difference {
@@ -519,9 +519,7 @@ fn differing<'a>(
         .collect();
     let keys = differing.iter().map(|column| column.key).collect_vec();
     let title = layout.title(summary, &keys);
-    // The first panel shows what the title says. Traffic comes last.
-    let leading = summary.leading_metric(&keys);
-    differing.order_by_key(|it| (Some(it.key) != leading, rank_of(it.key, it.metric)));
+    summary.order_by_importance(&mut differing, |it| (it.key, it.metric));
     (
         differing,
         Words {

@@ -21,7 +21,7 @@ mod sentences;
 
 use huddle_facets::best_known;
 use huddle_problem::metric::{Aspect, Better, Catalogue, Metric, Unit};
-use huddle_problem::model::order::OrderItems;
+use huddle_problem::model::order::{OrderItems, OrderSlice};
 use huddle_problem::wording::{count, counted, decimal, list};
 use itertools::{Itertools, chain};
 
@@ -37,7 +37,7 @@ const COST_OF_AGREEING: u8 = 3;
 /// one of them often fails in the later ones, so a sentence names only one.
 const SUCCESS_RATES: [&str; 4] = ["converged", "valid", "complete", "optimal"];
 
-const CONTRADICTION: &str = "the rate and the total of welfare differ in opposite directions";
+const CONTRADICTION: &str = "welfare per second and total welfare differ in opposite directions";
 
 /// One metric of one contrast.
 #[derive(Clone, Copy)]
@@ -313,6 +313,21 @@ impl StudySummary {
     /// The key of the metric that the [headline](Self::headline) is about, if it names an effect.
     pub fn leading_metric(&self, keys: &[&str]) -> Option<&str> {
         Some(self.leading_effect(keys)?.key)
+    }
+
+    /// Sorts the panels of a chart or the columns of a table, each with a key and its metric. The
+    /// first shows what the headline says, and traffic comes last.
+    pub fn order_by_importance<T>(
+        &self,
+        shown: &mut [T],
+        metric_of: impl Fn(&T) -> (&str, &Metric),
+    ) {
+        let keys = shown.iter().map(|it| metric_of(it).0).collect_vec();
+        let leading = self.leading_metric(&keys);
+        shown.order_by_key(|it| {
+            let (key, metric) = metric_of(it);
+            (Some(key) != leading, rank_of(key, metric))
+        });
     }
 
     fn leading_effect(&self, keys: &[&str]) -> Option<Effect<'_>> {

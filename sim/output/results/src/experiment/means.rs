@@ -37,6 +37,7 @@ impl StudySummary {
         if differing.is_empty() {
             std::mem::swap(&mut constant, &mut differing);
         }
+        self.order_by_importance(&mut differing, |(key, metric)| (*key, *metric));
 
         let fields = self.fields.keys().map(|it| self.short_field(it)).join(", ");
         let labels = differing.iter().map(|(key, metric)| metric.label(key));
