@@ -78,7 +78,7 @@ pub struct Arguments {
     ///
     /// Of a convergence chart: its panels [default: all]. Of a study: its panels, or the
     /// columns of a table, such as messages,valid [default: messages if they differ, or else what
-    /// does]
+    /// does; with --baseline, the most important metric that differs]
     #[arg(long, value_name = "METRICS", value_delimiter = ',')]
     metric: Vec<String>,
     /// Show paired differences from this value of a field of a study

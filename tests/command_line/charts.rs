@@ -154,6 +154,106 @@ fn differences_from_a_baseline_are_those_within_pairs_of_runs() {
 }
 
 #[test]
+fn a_baseline_is_found_as_a_number() {
+    let place = swept();
+    let table = |baseline: &str| {
+        let ended = place.run(&format!(
+            "figure output/it/sweep/study.json --format markdown --baseline {baseline}"
+        ));
+        assert_eq!(ended.code, Some(0), "{ended:?}");
+        fs::read_to_string(place.path("output/it/sweep/study-difference.md")).unwrap()
+    };
+    assert_eq!(table("network.loss=0.0"), table("0"));
+    assert_eq!(table("1e-1"), table("0.1"));
+    assert_ne!(table("0.0"), table("0.10"));
+}
+
+#[test]
+fn a_difference_between_shares_of_runs_has_the_ends_of_its_interval() {
+    let place = Place::with(&[("it.yaml", &format!("{ZONES}credits: age"))]);
+    place.run("sweep it.yaml --name it --no-charts --seeds 8 --set network.loss=0.1 --vary run.until.time=1ms,1h");
+    let ended = place.run(
+        "figure output/it/sweep/study.json --baseline 1h --metric converged --format markdown",
+    );
+    assert_eq!(ended.code, Some(0), "{ended:?}");
+    let written = fs::read_to_string(place.path("output/it/sweep/study-difference.md")).unwrap();
+    // Bonett and Price, for 8 of 8 pairs: −0.8 ± 1.96 √((1 − 0.64) / 10), cut off at −1.
+    assert!(written.contains("| −100 [−100 to −43] |"), "{written}");
+}
+
+#[test]
+fn prices_come_before_traffic_in_the_table_and_in_a_figure_of_differences() {
+    let market = include_str!("../../scenarios/jobs/market.yaml");
+    let place = Place::with(&[("it.yaml", market)]);
+    let ended = place.run(
+        "sweep it.yaml --name it --no-charts --seeds 2 --set workload.until.jobs=300 \
+         --vary workload.arrivals.rate=1,2 --vary bidding.payment=vcg,first_price",
+    );
+    let (_, table) = ended.output.split_once("rate, payment").unwrap();
+    let [price, messages] = ["mean price", "messages"].map(|name| table.find(name).unwrap());
+    assert!(price < messages, "{table}");
+
+    let ended = place.run("figure output/it/sweep/study.json --baseline vcg --format svg");
+    assert!(
+        ended.output.contains("mean_price-difference.svg"),
+        "{ended:?}"
+    );
+}
+
+#[test]
+fn a_caption_says_that_a_log_scale_cuts_off_an_interval() {
+    let place = Place::with(&[("it.yaml", &format!("{ZONES}credits: age"))]);
+    place.run("sweep it.yaml --name it --no-charts --seeds 5 --vary network.loss=0,0.1");
+    let file = place.path("output/it/sweep/study.json");
+    let mut study: serde_json::Value = serde_json::from_slice(&fs::read(&file).unwrap()).unwrap();
+    for (low, options, is_cut) in [
+        (1, "--log-y", false),
+        (-5, "--log-y", true),
+        (-5, "", false),
+    ] {
+        study["variants"][1]["metrics"]["messages"]["low"] = low.into();
+        fs::write(&file, study.to_string()).unwrap();
+        let ended = place.run(&format!(
+            "figure output/it/sweep/study.json --metric messages --format svg {options}"
+        ));
+        assert_eq!(ended.code, Some(0), "{ended:?}");
+        assert_eq!(ended.output.contains("lower edge"), is_cut, "{ended:?}");
+    }
+}
+
+#[test]
+fn a_mission_that_is_cut_short_says_so_and_has_missed_no_open_task() {
+    let mission = "version: 1
+name: it
+container: {nodes: {r: {type: r, x: 0, y: 0, speed: 1}}}
+request: {nodes: {far: {type: t, x: 50, y: 0, duration: 30}}}
+mapping: {t: r}
+routes: {objective: makespan}
+mission: {}
+";
+    for (time, is_stopped) in [("60s", true), ("90s", false)] {
+        let place = Place::with(&[(
+            "it.yaml",
+            &format!("{mission}run: {{until: {{time: {time}}}}}"),
+        )]);
+        let screen = place.run("run it.yaml --strategy ssi").output;
+        assert_eq!(
+            screen.contains("exhausted with 1 task open"),
+            is_stopped,
+            "{screen}"
+        );
+        for chart in ["trajectories", "progress", "visits"] {
+            let texts = texts(&place, &format!("output/it/seed0-ssi-virtual/{chart}.svg"));
+            assert_eq!(
+                texts[0].starts_with("Stopped early"),
+                is_stopped,
+                "{texts:?}"
+            );
+        }
+    }
+}
+
+#[test]
 fn a_log_scale_and_a_baseline_are_drawn_or_refused_with_a_reason() {
     let place = swept();
     let figure = |options: &str| place.run(&format!("figure output/it/sweep/study.json {options}"));

@@ -68,6 +68,16 @@ pub fn with_half(mean: f64, half: Option<f64>, others: impl IntoIterator<Item = 
     }
 }
 
+/// A mean with an interval whose halves differ: `−37 [−81 to 21]`. It has the decimals of
+/// [`with_half`], or more if an end would look like 0 and so hide its sign.
+pub fn with_ends(mean: f64, (low, high): (f64, f64)) -> String {
+    let usual = exponent((high - low) / 2.0) - 1;
+    let ends = [low, high].into_iter().filter(|end| *end != 0.0);
+    let finest = ends.map(exponent).fold(usual, i32::min).max(usual - 4);
+    let [mean, low, high] = [mean, low, high].map(|value| number(value, power_of_ten(finest)));
+    format!("{mean} [{low} to {high}]")
+}
+
 /// An amount with three digits and a suffix: `1.23k`.
 pub fn brief(amount: f64) -> String {
     let (scaled, suffix) = match amount.abs() {
@@ -139,6 +149,15 @@ fn grouped(decimal: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn an_end_of_an_interval_keeps_its_sign() {
+        assert_eq!(with_ends(-37.4, (-81.2, 21.3)), "−37 [−81 to 21]");
+        assert_eq!(
+            with_ends(-62.5, (-99.97, -0.03)),
+            "−62.50 [−99.97 to −0.03]"
+        );
+    }
 
     #[test]
     fn numbers_have_the_decimals_that_their_step_needs() {

@@ -7,10 +7,10 @@ mod markup;
 use std::collections::HashMap;
 
 use huddle_problem::metric::Unit;
-use huddle_problem::wording::{whole_percent, with_interval};
+use huddle_problem::wording::{list, whole_percent, with_interval};
 use huddle_record::FormatVersion;
 use huddle_results::experiment::{
-    Estimate, Factor, Levels, Results, Study, StudySummary, VariantSummary, short_names,
+    Estimate, Factor, Levels, Results, Study, StudySummary, VariantSummary, rank_of, short_names,
 };
 use indexmap::IndexMap;
 use itertools::Itertools;
@@ -24,7 +24,7 @@ use crate::figure::{FigureError, UNITS_PER_MM};
 use crate::geometry::{Area, point};
 use crate::scene::Scene;
 use crate::style::{LABEL, MAX_SERIES};
-use crate::wording::with_half;
+use crate::wording::{with_ends, with_half};
 
 /// The space between panels.
 const GUTTER: f64 = 16.0;
@@ -236,20 +236,27 @@ impl Paper {
             })
     }
 
-    /// The main metrics that differ between variants.
+    /// The main metrics that differ between variants, or from the baseline if there is one.
     fn differing(&self) -> impl Iterator<Item = Column<'_>> {
-        self.columns().filter(|it| {
-            self.results.study.is_main(it.metric) && it.differs(&self.results.summary.variants)
+        self.columns().filter(|column| {
+            let mut means = self.shown().iter().filter_map(|it| it.mean(column.key));
+            let differs = match self.differences {
+                Some(_) => means.any(|difference| difference != 0.0),
+                None => column.differs(self.shown()),
+            };
+            differs && self.results.study.is_main(column.metric)
         })
     }
 
     /// What a panel shows if no metric is asked for: the messages, unless only other main metrics
-    /// differ between variants.
+    /// differ between variants. With a baseline, it is the most important one that differs from it.
     pub fn usual_metric(&self) -> &str {
-        self.differing()
-            .map(|column| column.key)
-            .find_or_first(|key| *key == "messages")
-            .unwrap_or("messages")
+        let differing = self.differing();
+        let usual = match self.differences {
+            Some(_) => differing.min_by_key(|it| rank_of(it.key, it.metric)),
+            None => differing.find_or_first(|it| it.key == "messages"),
+        };
+        usual.map_or("messages", |column| column.key)
     }
 
     fn column(&self, key: &str) -> Result<Column<'_>, PaperError> {
@@ -361,13 +368,38 @@ impl Paper {
     /// reached its limit.
     pub fn caveat(&self, metrics: &[String]) -> Option<String> {
         let summary = &self.results.summary;
-        let caveats = caveats(&self.chosen(metrics).ok()?, summary);
+        let columns = self.chosen(metrics).ok()?;
+        let caveats = caveats(&columns, summary);
         let reading = self.differences.as_ref().map(|it| it.reading.clone());
         reading
             .into_iter()
+            .chain(self.cut_intervals(&columns))
             .chain(caveats)
             .chain(summary.limits_reached())
             .reduce(|all, next| format!("{all} {next}"))
+    }
+
+    /// Says which panels have intervals whose lower ends a log scale cannot show, if any do.
+    fn cut_intervals(&self, columns: &[Column<'_>]) -> Option<String> {
+        if self.y_scale != YScale::Logarithmic {
+            return None;
+        }
+        let reaches_zero = |column: &&Column<'_>| {
+            let mut intervals = self
+                .shown()
+                .iter()
+                .filter_map(|it| column.point(it)?.interval);
+            intervals.any(|(low, _)| low <= 0.0)
+        };
+        let cut = columns.iter().filter(reaches_zero);
+        let cut = cut.map(|column| column.name.clone()).collect_vec();
+        (!cut.is_empty()).then(|| {
+            format!(
+                "Intervals of {} that reach 0 or below are drawn down to the lower edge, since a \
+                 log scale has no place for their ends.",
+                list(&cut)
+            )
+        })
     }
 
     /// The columns of these metrics; without any, those of the main ones that differ between
@@ -417,8 +449,8 @@ impl Paper {
     }
 }
 
-/// The mean with half of its interval: `89.4 ± 3.8`. The interval of a share of runs has different
-/// halves: `90 [70–97]`.
+/// The mean with half of its interval: `89.4 ± 3.8`. An interval with different halves is given by
+/// its ends, such as that of a share of runs, `90 [70–97]`, or of a difference between two.
 fn cell(variant: &VariantSummary, column: &Column<'_>, all: &[VariantSummary]) -> String {
     let Some(found) = variant.metrics.get(column.key) else {
         return "–".to_owned();
@@ -426,11 +458,18 @@ fn cell(variant: &VariantSummary, column: &Column<'_>, all: &[VariantSummary]) -
     let Estimate {
         mean, low, high, ..
     } = found.estimate;
-    let half = low
-        .zip(high)
-        .map(|(low, high)| (column.value(high) - column.value(low)).abs() / 2.0);
-    let text = match column.metric.unit {
-        Unit::Boolean if !column.is_difference => with_interval(mean, low.zip(high), whole_percent),
+    let ends = low.zip(high).map(|(low, high)| {
+        let [one, other] = [low, high].map(|end| column.value(end));
+        (one.min(other), one.max(other))
+    });
+    let half = ends.map(|(low, high)| (high - low) / 2.0);
+    let text = match (column.metric.unit, ends) {
+        (Unit::Boolean, _) if !column.is_difference => {
+            with_interval(mean, low.zip(high), whole_percent)
+        }
+        (_, Some(ends)) if !is_centred(column.value(mean), ends) => {
+            with_ends(column.value(mean), ends)
+        }
         _ => {
             let means = all.iter().filter_map(|other| other.metrics.get(column.key));
             with_half(
@@ -451,6 +490,11 @@ fn cell(variant: &VariantSummary, column: &Column<'_>, all: &[VariantSummary]) -
             ""
         }
     )
+}
+
+/// Whether a mean is in the middle of its interval, apart from errors of rounding.
+fn is_centred(mean: f64, (low, high): (f64, f64)) -> bool {
+    (low.midpoint(high) - mean).abs() <= 1e-6 * (high - low) + 1e-12 * mean.abs()
 }
 
 /// Names that a row shares with the one above are left out.

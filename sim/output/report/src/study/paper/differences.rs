@@ -86,7 +86,17 @@ impl Paper {
         let is_named = |it: &&(usize, &str)| {
             [it.1, summary.short_name(it.1), in_full(it).as_str()].contains(&text)
         };
-        match all.iter().filter(is_named).collect_vec()[..] {
+        let is_same_number = |&&(field, value): &&(usize, &str)| {
+            let prefix = format!("{}=", factors[field].field);
+            let asked = text.strip_prefix(&prefix).unwrap_or(text).parse::<f64>();
+            asked.is_ok_and(|asked| value.parse::<f64>() == Ok(asked))
+        };
+        // The exact spelling comes first, since a field may list both `0` and `0.0`.
+        let mut found = all.iter().filter(is_named).collect_vec();
+        if found.is_empty() {
+            found.extend(all.iter().filter(is_same_number));
+        }
+        match found[..] {
             [only] => Ok(*only),
             [] if all.is_empty() => Err(PaperError::UnknownBaseline(
                 text.to_owned(),
