@@ -16,7 +16,7 @@ use itertools::Itertools;
 use super::board::{Board, Claim};
 use super::gossip::{Gossip, Policy, Relays, Turn};
 use super::planning::next_visit;
-use super::rendezvous::Slot;
+use super::rendezvous::{Slot, can_join};
 use super::scale::Scale;
 use crate::{Onboard, Steering};
 
@@ -109,7 +109,10 @@ impl Policy for Nearest {
             robot.set_ahead(nearest.map(|(task, _)| task).as_slice());
         }
         if robot.open_tasks().any(|it| robot.briefing.needs_team(it)) {
-            turn.wakes_at = Some(join_team(robot, board));
+            let until = join_team(robot, board);
+            if !robot.route().is_empty() || can_join(robot, robot.open_tasks()) {
+                turn.wakes_at = Some(until);
+            }
         } else if board.is_outdated(robot) {
             board.publish(board.draft(robot));
         }

@@ -18,6 +18,12 @@ use crate::{Discovery, Idle, Onboard};
 /// Robots that must find their tasks explore in one of this many slots, and wait for no team.
 const SLOTS_PER_SEARCH: u64 = 4;
 
+/// Whether a robot could still join the team of any of these tasks. If not, it must not wake in slot
+/// after slot: it may never see that such a task is over, and the mission would not come to rest.
+pub fn can_join(robot: &Onboard, mut tasks: impl Iterator<Item = RequestId>) -> bool {
+    tasks.any(|task| robot.briefing.needs_team(task) && next_visit(robot, task).is_some())
+}
+
 /// The present slot.
 #[derive(Clone, Copy)]
 pub struct Slot {

@@ -43,7 +43,7 @@ use self::watch::Watch;
 use super::auction::{Bid, Offer, Rule, time_in_work};
 use super::board::Board;
 use super::gossip::{Gossip, Policy, Turn};
-use super::rendezvous::Slot;
+use super::rendezvous::{Slot, can_join};
 use super::scale::Scale;
 use crate::{MissionSetup, Onboard, Steering};
 
@@ -272,7 +272,7 @@ impl Policy for Ssi {
             route.extend(errand::choose(&decision, &view.unawarded));
         }
         let unsettled = view.unawarded.iter().chain(&view.unconfirmed).copied();
-        if route.is_empty() && unsettled.clone().any(|it| robot.briefing.needs_team(it)) {
+        if route.is_empty() && can_join(robot, unsettled.clone()) {
             let slot = Slot::of(robot, scale);
             let meeting = slot.meeting(robot, unsettled);
             route.extend(meeting.map(|it| it.task));

@@ -67,6 +67,8 @@ impl MissionWorld {
 
     pub(super) fn reach_waypoint(&mut self, node: ContainerId) {
         self.body(node).waypoints += 1;
+        // Shifts and ranges run out while robots explore.
+        self.doubt_the_rest();
         let corners = self.log.trajectories[node.index()].len();
         if self.body(node).waypoints == MAX_WAYPOINTS {
             self.log.given_up = Some(GivenUp::Explored(node));

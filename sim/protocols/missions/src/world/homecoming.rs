@@ -3,7 +3,7 @@
 use huddle_model::ContainerId;
 use huddle_model::route::Place;
 
-use super::MissionWorld;
+use super::{Body, MissionWorld};
 use crate::Idle;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -17,8 +17,8 @@ pub enum Phase {
 }
 
 impl MissionWorld {
-    /// Notes that a task has closed, or that a robot has lost its route, restarted, entered the area or
-    /// driven to a team.
+    /// Notes that a task has closed, or that a robot has lost its route, restarted, entered the area,
+    /// reached a waypoint or driven to a team.
     pub(super) fn doubt_the_rest(&mut self) {
         if self.phase == Phase::Working {
             self.phase = Phase::InDoubt;
@@ -36,9 +36,12 @@ impl MissionWorld {
         }
         let is_in_doubt = std::mem::replace(&mut self.phase, Phase::Working) == Phase::InDoubt;
         let mut tasks = self.briefing.instance.request.ids();
+        let is_idle = |body: &Body| {
+            body.route.is_empty() || body.robot.is_some_and(|it| it.is_off_duty(self.now))
+        };
         let do_all_explore = || {
             self.briefing.mission.idle == Idle::Explore
-                && self.bodies.iter().all(|body| body.route.is_empty())
+                && self.bodies.iter().all(is_idle)
                 && self.bodies.iter().any(|body| body.status.has_done_a_task)
         };
         is_in_doubt
