@@ -62,7 +62,7 @@ fn a_run_that_is_cut_short_tells_expired_tasks_from_open_ones_at_each_level_of_r
         assert_eq!(numbers(&mut tab)[1], expected, "{level}");
         let page = tab.text("body");
         assert!(
-            page.contains("2 open, 1 expired") && !page.contains("missed"),
+            page.contains("exhausted · 0 tasks done, 2 open, 1 expired"),
             "{page}"
         );
     }

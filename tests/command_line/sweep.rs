@@ -488,9 +488,9 @@ mission: {}
     let screen = place.run(sweep).output;
     let screen = screen.split_whitespace().collect::<Vec<_>>().join(" ");
     for told in [
-        "time distance makespan tasks done tasks missed",
-        "500s 500 – 1 1",
-        "2000s 1,000 16.7 min 2 0",
+        "time tasks done distance makespan tasks missed",
+        "500s 1 500 – 1",
+        "2000s 2 1,000 16.7 min 0",
         "no makespan in 3 of 3 runs with 500s",
     ] {
         assert!(screen.contains(told), "`{told}` is missing: {screen}");
