@@ -163,11 +163,8 @@ function bidTable(key, bids, time, label) {
         ? ", of those recorded"
         : "";
   return [
-    foldedTable(
-      key,
-      ["~holds it", heading, "#bid", "#since"],
-      bids,
-      (bid) => bidRow(bid, time, label.of(bid)),
+    foldedTable(key, ["~holds it", heading, "#bid", "#since"], bids, (bid) =>
+      bidRow(bid, time, label.of(bid)),
     ),
     element(
       "p",
