@@ -3,6 +3,7 @@
 mod channel;
 mod ending;
 mod judge;
+mod leftovers;
 mod magnitudes;
 mod planned;
 mod radio;
