@@ -120,3 +120,31 @@ fn lengths_that_cannot_be_compared_are_refused() {
         assert!(found.contains(expected), "{found}");
     }
 }
+
+#[test]
+fn robots_trade_tasks_at_one_place_as_they_do_tasks_a_hair_apart() {
+    let distance = |gap: f64| {
+        let [b, c] = [98.0 + gap, 98.0 + 2.0 * gap];
+        let found = summary(&format!(
+            "version: 1
+name: heap
+container:
+  range: 500
+  nodes:
+    A: {{type: r, speed: 1, x: 17, y: 44}}
+    B: {{type: r, speed: 1, x: 8, y: 19}}
+    C: {{type: r, speed: 1, x: 53, y: 42}}
+request:
+  nodes:
+    a: {{type: t, x: 98, y: 77, duration: 100, appears: 80}}
+    b: {{type: t, x: {b}, y: 77, duration: 100}}
+    c: {{type: t, x: {c}, y: 77, duration: 100}}
+mapping: {{t: r}}
+routes: {{objective: makespan}}
+mission: {{}}"
+        ));
+        found["distance"].as_f64().unwrap()
+    };
+    let [together, apart] = [0.0, 1e-6].map(distance);
+    assert!((together - apart).abs() < 0.1, "{together}, {apart}");
+}

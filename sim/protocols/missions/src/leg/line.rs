@@ -37,7 +37,11 @@ impl Line {
         if now >= self.arrives {
             return self.to;
         }
-        let elapsed = now.saturating_sub(self.departs);
+        // A line that begins later may take no time at all.
+        if now < self.departs {
+            return self.from;
+        }
+        let elapsed = now - self.departs;
         self.from.towards(
             self.to,
             elapsed as f64 / (self.arrives - self.departs) as f64,
