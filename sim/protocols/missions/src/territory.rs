@@ -1,7 +1,8 @@
 //! The nodes of a map that idle robots explore.
 //!
 //! A robot goes only where it can return from, so it stays in its strongly connected component. Its
-//! waypoints are the nodes of that component within `mission.area`.
+//! waypoints are the nodes of that component within `mission.area`. If no distance lies between them, it
+//! would pass one after another without end and in no time, so only the first of them counts.
 
 use std::sync::{Arc, OnceLock};
 
@@ -10,12 +11,11 @@ use itertools::Itertools;
 use petgraph::algo::kosaraju_scc;
 use petgraph::graph::DiGraph;
 
-use crate::{Area, Mission};
+use crate::Mission;
 
 #[derive(Debug)]
 pub struct Territory {
     map: Arc<Map>,
-    area: Option<Area>,
     sensing: f64,
     /// By node, the number of its component.
     components: Vec<usize>,
@@ -27,36 +27,35 @@ pub struct Territory {
 
 impl Territory {
     pub fn new(map: &Arc<Map>, mission: &Mission, tasks: usize) -> Self {
-        let mut graph = DiGraph::<(), ()>::with_capacity(map.node_count(), map.edge_count());
-        for _ in 0..map.node_count() {
-            graph.add_node(());
-        }
-        graph.extend_with_edges(map.edges().map(|edge| (edge.from, edge.to)));
-        let members = kosaraju_scc(&graph);
-        let mut territory = Self {
-            map: Arc::clone(map),
-            area: mission.area,
-            sensing: mission.sensing,
-            components: vec![0; map.node_count()],
-            waypoints: vec![Vec::new(); members.len()],
-            views: vec![OnceLock::new(); tasks],
-        };
-        for (component, nodes) in members.iter().enumerate() {
-            for node in nodes {
-                territory.components[node.index()] = component;
-            }
-        }
+        let components = strong_components(map, f64::INFINITY);
+        let count = components.iter().max().map_or(0, |last| last + 1);
+        let mut waypoints: Vec<Vec<u32>> = vec![Vec::new(); count];
         for (node, place) in (0..).zip(map.places()) {
-            if territory.contains(*place) {
-                territory.waypoints[territory.components[node as usize]].push(node);
+            if mission.area.is_none_or(|area| area.contains(*place)) {
+                waypoints[components[node as usize]].push(node);
             }
         }
-        territory
+        if map.edges().any(|edge| edge.length == 0.0) {
+            let spots = strong_components(map, 0.0);
+            for nodes in &mut waypoints {
+                if nodes.iter().map(|node| spots[*node as usize]).all_equal() {
+                    nodes.truncate(1);
+                }
+            }
+        }
+        Self {
+            map: Arc::clone(map),
+            sensing: mission.sensing,
+            components,
+            waypoints,
+            views: vec![OnceLock::new(); tasks],
+        }
     }
 
     /// Whether a place is a waypoint, for the robots that are in its component.
     pub fn contains(&self, place: Place) -> bool {
-        place.node.is_some() && self.area.is_none_or(|area| area.contains(place))
+        let is_waypoint = |node: u32| self.waypoints(place).binary_search(&node).is_ok();
+        place.node.is_some_and(is_waypoint)
     }
 
     /// The waypoints of all components.
@@ -87,4 +86,21 @@ impl Territory {
         });
         views.contains(&component)
     }
+}
+
+/// By node, the number of its strongly connected component among the edges up to some length.
+fn strong_components(map: &Map, longest: f64) -> Vec<usize> {
+    let mut graph = DiGraph::<(), ()>::with_capacity(map.node_count(), map.edge_count());
+    for _ in 0..map.node_count() {
+        graph.add_node(());
+    }
+    let edges = map.edges().filter(|edge| edge.length <= longest);
+    graph.extend_with_edges(edges.map(|edge| (edge.from, edge.to)));
+    let mut components = vec![0; map.node_count()];
+    for (component, nodes) in kosaraju_scc(&graph).iter().enumerate() {
+        for node in nodes {
+            components[node.index()] = component;
+        }
+    }
+    components
 }
