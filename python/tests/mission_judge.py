@@ -291,7 +291,10 @@ class Judge:
                 robot for robot, given in self.robots.items() if self.has_way(robot, given["place"], task)
             ]
             if not reason.startswith("still on the route"):
-                assert reason.startswith("no robot can reach it:") == (not able), reason
+                place = self.tasks[task]["place"]
+                is_cut_off = all(self.way(it["place"], place) == math.inf for it in self.robots.values())
+                assert reason.startswith("no robot can reach it:") == is_cut_off, reason
+                assert all(" has no way from " in part for part in reason.split("; ")) == (not able), reason
             last = {robot: self.trajectories[robot][-1].node for robot in able}
             if reason.startswith("no way leads there"):
                 assert any(not node or not self.has_way(robot, node, task) for robot, node in last.items())

@@ -25,7 +25,7 @@ impl RouteLimits<'_> {
         let misses = alone.filter_map(|(node, route)| self.miss(node, &route));
         let by_limit = misses.into_group_map_by(|miss| miss.limit);
         let is_only = by_limit.len() == 1;
-        let is_timed = by_limit.keys().any(|limit| *limit != Limit::Way);
+        let is_timed = by_limit.keys().any(|limit| !matches!(limit, Limit::Way(_)));
         let reasons = by_limit.into_iter().ordered_by_key(|(limit, _)| *limit);
         let reasons = reasons.filter_map(|(limit, misses)| {
             let robots = counted(misses.len() as u64, "robot");
@@ -38,7 +38,7 @@ impl RouteLimits<'_> {
             } else {
                 ""
             };
-            let example = only_if(limit != Limit::Way, "at best, ") + &nearest.words;
+            let example = only_if(!matches!(limit, Limit::Way(_)), "at best, ") + &nearest.words;
             Some(if is_only {
                 format!("{of_all}{expiry}: {example}")
             } else {
@@ -62,7 +62,10 @@ impl RouteLimits<'_> {
         let finish = route.finish();
         let after = |time: Nanos, limit: Option<Nanos>| Some((time - limit?) as f64);
         let (limit, excess, words) = match route.check().err()? {
-            Infeasible::NoWay => (Limit::Way, 0.0, missing_way(name, route)),
+            Infeasible::NoWay => {
+                let (trip, words) = missing_way(name, route);
+                (Limit::Way(trip), 0.0, words)
+            }
             Infeasible::Late(_) if visit.task.latest < Some(robot.earliest) => (
                 Limit::ShiftBegins,
                 after(robot.earliest, visit.task.latest)?,
@@ -173,14 +176,27 @@ pub(crate) fn last_trips(route: &Route) -> Option<String> {
 }
 
 /// The trip for which there is no way, on the route of a robot with only one task.
-fn missing_way(robot: &str, route: &Route) -> String {
+fn missing_way(robot: &str, route: &Route) -> (Trip, String) {
     let places = route.visits[0].task.places().chain(route.robot.end);
     let places = [route.robot.place].into_iter().chain(places).collect_vec();
     let is_missing = |[from, to]: &&[Place; 2]| route.travel.distance(*from, *to).is_infinite();
-    let trip = places.array_windows().find(is_missing);
-    let trip = trip.expect("the route is infinitely long");
-    let [from, to] = trip.map(|place| route.travel.name(place).unwrap_or_default());
-    format!("{robot} has no way from `{from}` to `{to}`")
+    let missing = places.array_windows().find_position(is_missing);
+    let (position, ends) = missing.expect("the route is infinitely long");
+    let trip = match position {
+        0 => Trip::There,
+        1 if route.visits[0].task.destination.is_some() => Trip::Delivery,
+        _ => Trip::Home,
+    };
+    let [from, to] = ends.map(|place| route.travel.name(place).unwrap_or_default());
+    (trip, format!("{robot} has no way from `{from}` to `{to}`"))
+}
+
+/// A part of a route with a single task.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+enum Trip {
+    There,
+    Delivery,
+    Home,
 }
 
 /// By how much a robot fails to do a task, even without any other.
@@ -198,7 +214,7 @@ enum Limit {
     ShiftBegins,
     Window,
     Length,
-    Way,
+    Way(Trip),
 }
 
 impl Limit {
@@ -212,7 +228,12 @@ impl Limit {
             ),
             Self::Window => ("no robot can reach it in time", "cannot reach it in time"),
             Self::Length => ("no robot can travel so far", "cannot travel so far"),
-            Self::Way => ("no robot can reach it", "cannot reach it"),
+            Self::Way(Trip::There) => ("no robot can reach it", "cannot reach it"),
+            Self::Way(Trip::Delivery) => ("no robot can deliver it", "cannot deliver it"),
+            Self::Way(Trip::Home) => (
+                "no robot can get to its end point afterwards",
+                "cannot get to the end point afterwards",
+            ),
         }
     }
 }

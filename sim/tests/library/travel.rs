@@ -3,6 +3,7 @@
 //! `HUDDLE_INSTANCES` sets the number of random problems. A failure names the seed. The judge with
 //! networkx is `python/tests/test_travel.py`.
 
+mod dead_ends;
 mod maps;
 mod matrices;
 mod published;

@@ -133,7 +133,7 @@ impl Insertion {
     fn words(self) -> &'static str {
         match self {
             Self::InvalidRoute => "with an invalid route",
-            Self::NoWay => "would have no way to it or from it",
+            Self::NoWay => "would have no way between this task and the rest of the route",
             Self::Full => "with no free capacity",
             Self::Late => "would be late for a task",
             Self::TooLong => "would exceed `max_length`",
