@@ -15,8 +15,8 @@ pub struct MapFile {
     /// `None` if its nodes have no latitude and longitude.
     pub degrees: Option<Degrees>,
     /// What the line about the file says after its size.
-    pub remarks: Vec<&'static str>,
-    /// One sentence for each thing that was left out, or is probably not meant.
+    pub remarks: Vec<String>,
+    /// One sentence for each thing that was left out.
     pub warnings: Vec<String>,
 }
 

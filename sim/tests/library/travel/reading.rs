@@ -5,21 +5,21 @@ use serde_json::json;
 use super::{load, summary};
 
 /// One robot and one task with these attributes, and these keys under `routes`.
-fn one_trip(robot: &str, task: &str, routes: &str) -> String {
+pub fn one_trip(robot: &str, task: &str, routes: &str) -> String {
     format!(
         "container: {{nodes: {{van: {{type: r, {robot}}}}}}}\n\
          request: {{nodes: {{stop: {{type: t, {task}}}}}}}\nroutes: {{{routes}}}\n"
     )
 }
 
-fn distance(robot: &str, task: &str, routes: &str, file: (&str, &str)) -> f64 {
+pub fn distance(robot: &str, task: &str, routes: &str, file: (&str, &str)) -> f64 {
     let plan = load(&one_trip(robot, task, routes), &[file]);
     let plan = plan.unwrap_or_else(|error| panic!("{}: {error}", file.1));
     assert_eq!(plan.warnings, [""; 0]);
     summary(&plan)["distance"].as_f64().unwrap()
 }
 
-fn assert_refused(sections: &str, files: &[(&str, &str)], expected: &[&str]) {
+pub fn assert_refused(sections: &str, files: &[(&str, &str)], expected: &[&str]) {
     let error = load(sections, files).map(drop).expect_err(expected[0]);
     let words = error.split_whitespace().collect::<Vec<_>>().join(" ");
     for part in expected {

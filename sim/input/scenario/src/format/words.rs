@@ -124,6 +124,7 @@ fn whole(min: i128, max: i128) -> String {
 
 fn number(min: f64, max: f64) -> String {
     match (min > f64::MIN, max < f64::MAX) {
+        (true, true) if max > 1e20 => format!("a number from {min} to {max:e}"),
         (true, true) => format!("a number from {min} to {max}"),
         (true, false) => format!("a number of at least {min}"),
         _ => "a number".to_owned(),

@@ -13,6 +13,7 @@ use super::scanner::locator;
 use super::{Headings, Imported, Offsets, Options, ParseError};
 use crate::generate::Limits;
 use crate::schema::request;
+use crate::travel::graph::LENGTH;
 use crate::tree::MAX_NAME;
 
 /// The maximum number of attribute values: nodes times attributes, plus those of edges. Otherwise a
@@ -231,7 +232,7 @@ impl Draft {
         if owner == "node" && !word.starts_with('-') {
             return Some(self.text(Value::UNLIMITED));
         }
-        if self.offsets.is_some() && attribute == crate::travel::graph::LENGTH {
+        if self.offsets.is_some() && attribute.to_lowercase().starts_with(LENGTH) {
             // Without it, the edge would get the distance of its ends.
             return Some(self.text(word));
         }

@@ -159,6 +159,9 @@ pub fn read(
         events::check(&at.document(), &routes.travel, &problem.request, faults);
     }
     if let Some(locator) = at.built.and_then(|built| built.locator.as_ref()) {
+        if at.context.count() == errors {
+            locator.check_units(at);
+        }
         locator.describe(at);
     }
     Some(routes)

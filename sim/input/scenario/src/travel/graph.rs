@@ -3,12 +3,13 @@
 //! Nodes have `x` and `y`, `latitude` and `longitude`, both pairs, or neither. OSMnx writes degrees
 //! as `x` and `y`, and says so in the graph's `crs`; it writes all numbers as strings.
 
+mod edges;
+
 use std::path::Path;
 
 use huddle_problem::diagnostic::{Diagnostic, quoted};
-use huddle_problem::model::route::{MapBuilder, MapEdge, Place};
-use huddle_problem::model::{Container, ContainerId, Edge, Value};
-use itertools::Itertools;
+use huddle_problem::model::route::{MapBuilder, Place};
+use huddle_problem::model::{Container, ContainerId, Value};
 
 use super::{Degrees, MapFile};
 use crate::import::scanner::ParseError;
@@ -28,9 +29,6 @@ const GEOGRAPHIC: [&str; 4] = ["epsg:4326", "longlat", "latlong", "crs84"];
 /// The names of a latitude and a longitude.
 const DEGREES: [[&str; 2]; 3] = [["latitude", "longitude"], ["lat", "lon"], ["lat", "lng"]];
 
-/// What other tools call the length of an edge.
-const LIKE_LENGTH: [&str; 5] = ["weight", "distance", "dist", "len", "cost"];
-
 /// The largest coordinate and the longest edge. Their squares and sums stay finite.
 const MAX_NUMBER: f64 = 1e100;
 
@@ -48,10 +46,10 @@ pub fn parse(
         ..options
     };
     let imported = import::parse(path, text, format, &options)?;
-    convert(imported).map_err(|error| ParseError::locate([error], path, text))
+    convert(imported, format).map_err(|error| ParseError::locate([error], path, text))
 }
 
-fn convert(imported: Imported) -> Result<MapFile, ParseError> {
+fn convert(imported: Imported, format: Format) -> Result<MapFile, ParseError> {
     let graph: &Container = &imported.builder;
     if graph.edges().is_empty() {
         return Err(ParseError::new(None, "the map has no edges"));
@@ -93,53 +91,39 @@ fn convert(imported: Imported) -> Result<MapFile, ParseError> {
 
     let projection = degrees.as_ref().filter(|it| it.are_coordinates);
     let projection = projection.map(|it| it.projection);
-    let mut has_lengths = false;
-    for (edge, at) in graph.edges().iter().zip(&imported.offsets.edges) {
-        let ends = [edge.from, edge.to].map(|node| places.get(node.index()).copied());
-        let refuse = |problem: String| {
-            let [from, to] = [edge.from, edge.to].map(|node| quoted(graph.name(node)));
-            ParseError::new(*at, format!("the edge from {from} to {to} {problem}"))
-        };
-        let written = written_length(edge).map_err(refuse)?;
-        has_lengths |= written.is_some();
-        let straight = ends[0].zip(ends[1]).map(|(from, to)| from.distance(to));
-        let length = written.or(straight).ok_or_else(|| {
-            refuse("has no `length`, and its ends have no coordinates".to_owned())
-                .with_hint("give each edge a `length`, or each node `x` and `y`")
-        })?;
-        let bends = bends(edge, ends, projection).unwrap_or_default();
-        let (from, to) = (edge.from.0, edge.to.0);
-        if !edge.directed {
-            let back = MapEdge {
-                from: to,
-                to: from,
-                length,
-            };
-            map.edge(back, bends.iter().rev().copied().collect());
-        }
-        map.edge(MapEdge { from, to, length }, bends);
-    }
-
     let mut remarks = Vec::new();
-    let mut warnings = imported.warnings.clone();
     if projection.is_some() {
-        remarks.push("coordinates in degrees, lengths in m");
+        remarks.push("coordinates in degrees, lengths in m".to_owned());
     }
-    if !has_lengths {
-        remarks.push("each is as long as the distance of its ends");
-        let first = &graph.edges()[0].attributes;
-        if let Some(name) = LIKE_LENGTH.iter().find(|it| first.contains_key(**it)) {
-            warnings.push(format!(
-                "nothing reads the `{name}` of edges; if it is their length, call it `{LENGTH}`"
-            ));
-        }
+    let lengths = edges::add(&imported, format, &places, projection, &mut map)?;
+    if has_plane {
+        check_not_in_degrees(&imported, &places, lengths.per_coordinate())?;
     }
+    remarks.extend(lengths.remarks());
     Ok(MapFile {
         map: map.build(),
         degrees,
         remarks,
-        warnings,
+        warnings: imported.warnings.clone(),
     })
+}
+
+/// Refuses coordinates that may be degrees, if a step of 1 is about as long as a degree in metres.
+fn check_not_in_degrees(
+    imported: &Imported,
+    places: &[Place],
+    step: f64,
+) -> Result<(), ParseError> {
+    let fits = |place: &Place| place.x.abs() <= 360.0 && place.y.abs() <= 360.0;
+    if !(20_000.0..500_000.0).contains(&step) || !places.iter().all(fits) {
+        return Ok(());
+    }
+    let message = "`x` and `y` seem to be degrees beside lengths in metres, but the `crs` of the \
+                   graph is not `epsg:4326`";
+    Err(ParseError::new(imported.offsets.nodes[0], message).with_hint(
+        "rename them to `longitude` and `latitude`, or set `graph.graph[\"crs\"] = \"epsg:4326\"` in \
+         networkx; if they are no degrees, give them in the unit of the lengths",
+    ))
 }
 
 fn read_degrees(
@@ -213,50 +197,8 @@ fn coordinate(
     ))
 }
 
-/// The `length` of an edge, in any case. An error completes a sentence about the edge.
-fn written_length(edge: &Edge) -> Result<Option<f64>, String> {
-    let mut attributes = edge.attributes.iter();
-    let Some((_, value)) = attributes.find(|(name, _)| name.eq_ignore_ascii_case(LENGTH)) else {
-        return Ok(None);
-    };
-    match number(value) {
-        // The sign of -0 would upset the order of distances.
-        Some(length) if (0.0..=MAX_NUMBER).contains(&length) => Ok(Some(length.abs())),
-        _ => Err(format!(
-            "has the `length` {}, expected a number from 0 to {MAX_NUMBER:e}",
-            quoted(&value.to_string())
-        )),
-    }
-}
-
 fn number(value: &Value) -> Option<f64> {
     value
         .number()
         .or_else(|| value.as_text()?.trim().parse().ok())
-}
-
-/// The corners between the ends of an edge whose `geometry` is such as `LINESTRING (0 0, 3 1, 5 0)`.
-fn bends(
-    edge: &Edge,
-    [from, to]: [Option<Place>; 2],
-    projection: Option<Projection>,
-) -> Option<Vec<Place>> {
-    let geometry = edge.attributes.get("geometry")?.as_text()?;
-    let points = geometry.strip_prefix("LINESTRING")?;
-    let (from, to) = (from?, to?);
-    let mut corners = Vec::new();
-    for point in points.trim_matches([' ', '(', ')']).split(',') {
-        let numbers = point.split_whitespace().map(str::parse::<f64>);
-        let [x, y] = numbers
-            .flatten()
-            .filter(|it| it.abs() <= MAX_NUMBER)
-            .collect_array()?;
-        let [x, y] = projection.map_or([x, y], |it| it.project([y, x]));
-        corners.push(Place::new(x, y, from.z));
-    }
-    // That of an undirected edge may run either way.
-    if corners[0].distance(to) < corners[0].distance(from) {
-        corners.reverse();
-    }
-    Some(corners.get(1..corners.len() - 1)?.to_vec())
 }

@@ -9,12 +9,16 @@
 //!
 //! Names may stand above the columns, before the rows, at both or nowhere.
 
+mod lookalikes;
+mod unit;
+
 use huddle_problem::diagnostic::quoted;
 use huddle_problem::wording::counted;
 use indexmap::IndexSet;
 use itertools::Itertools;
 
 use crate::import::scanner::ParseError;
+use crate::import::table::units::{Quantity, Unit};
 use crate::import::table::{Cell, CsvTable, check_closed, has_values, words};
 use crate::import::untyped;
 use crate::schema::calendar;
@@ -25,6 +29,9 @@ pub const MAX_ROWS: usize = 5_000;
 /// The largest number in a cell. Sums stay finite.
 pub const MAX_NUMBER: f64 = 1e100;
 
+const NAMES_OR_TRIPS: &str =
+    "the first row and the first column may be names, or the trips of a place";
+
 /// A square table.
 #[derive(Debug)]
 pub struct Square {
@@ -34,24 +41,16 @@ pub struct Square {
     pub is_named: bool,
     /// Row by row; infinite where there is no way.
     pub cells: Vec<f64>,
+    /// That of plain numbers, if the file states one.
+    pub unit: Option<&'static Unit>,
 }
 
 /// What the cells of a table are.
 #[derive(Clone, Copy, Debug)]
-pub enum Measure {
-    Distance,
-    /// Plain numbers are in a unit of this many seconds.
-    Time(f64),
-}
-
-impl Measure {
+pub struct Measure {
+    pub quantity: Quantity,
     /// What a plain number is multiplied by.
-    pub fn unit(self) -> f64 {
-        match self {
-            Self::Distance => 1.0,
-            Self::Time(seconds) => seconds,
-        }
-    }
+    pub factor: f64,
 }
 
 /// A line below the first one. Only its first cell may be a name.
@@ -64,13 +63,31 @@ struct Line<'t> {
 /// Reads a table into distances, or into seconds.
 pub fn parse(text: &str, measure: Measure) -> Result<Square, ParseError> {
     let table = CsvTable::by_shape(text).without_margin();
-    let top = &table.header;
-    check_closed(top)?;
+    check_closed(&table.header)?;
     if table.width() > MAX_ROWS + 1 {
         return Err(too_large(table.start()));
     }
+    lookalikes::check_no_list(&table)?;
     table.check_decimal_mark(&(0..table.width()).collect_vec())?;
-    let value = |cell: &Cell| read_cell(&table, cell, measure);
+    let (mut square, has_corner) = read(&table, measure)?;
+    let title = &text[..table.start()];
+    let corner = has_corner.then(|| &table.header[0]);
+    if let Some(unit) = unit::stated(title, corner, measure.quantity)? {
+        // Only the whole table shows whether its first cell names a place or a unit.
+        let factor = unit.convert(1.0);
+        if factor != measure.factor {
+            drop(square);
+            (square, _) = read(&table, Measure { factor, ..measure })?;
+        }
+        square.unit = Some(unit);
+    }
+    Ok(square)
+}
+
+/// The matrix in a table, and whether its first cell is a corner between two lists of names.
+fn read(table: &CsvTable, measure: Measure) -> Result<(Square, bool), ParseError> {
+    let top = &table.header;
+    let value = |cell: &Cell| read_cell(table, cell, measure);
     let mut lines = Vec::new();
     for mut row in table.rows().filter(|row| has_values(row)) {
         check_closed(&row)?;
@@ -104,6 +121,11 @@ pub fn parse(text: &str, measure: Measure) -> Result<Square, ParseError> {
         is_name(corner) || is_range_index(headings, &lines)
     };
 
+    let is_named = has_row_names || has_column_names;
+    if !is_named {
+        lookalikes::check_no_names(top, headings.len(), &lines)?;
+    }
+
     let mut column_names = None;
     if has_column_names {
         column_names = Some(unique(&headings[usize::from(has_row_names)..])?);
@@ -126,12 +148,12 @@ pub fn parse(text: &str, measure: Measure) -> Result<Square, ParseError> {
     }
     let row_names = has_row_names.then(|| unique(lines.iter().map(|line| &line.first)));
     let row_names = row_names.transpose()?;
-    let is_named = has_row_names || has_column_names;
     let names = column_names
         .or_else(|| row_names.clone())
         .unwrap_or_else(|| numbered(size));
 
     let mut cells = vec![f64::INFINITY; size * size];
+    let mut starts = vec![0; size];
     for (position, Line { first, mut rest }) in lines.into_iter().enumerate() {
         let mut row = position;
         if has_row_names {
@@ -152,17 +174,47 @@ pub fn parse(text: &str, measure: Measure) -> Result<Square, ParseError> {
         if rest.len() != size {
             return Err(not_square(first.at, size, "this one", rest.len(), "value"));
         }
+        starts[row] = first.at;
         // Staying where it is takes a robot nothing, unless the table says otherwise.
         rest[row].get_or_insert(0.0);
         for (cell, value) in cells[row * size..].iter_mut().zip(rest) {
             *cell = value.unwrap_or(f64::INFINITY);
         }
     }
-    Ok(Square {
+    for (row, (trips, at)) in cells.chunks(size.max(1)).zip(starts).enumerate() {
+        check_diagonal(trips, row, &names[row], at)?;
+        // A list of trips, or names in another order, may happen to be square.
+        if !is_named && trips[row] > 0.0 {
+            let message = "the table has no names and no 0 on its diagonal, so it may be no matrix";
+            return Err(ParseError::new(at, message).with_hint(
+                "write `0` there; or begin the first line with `place`, and give each row and each \
+                 column a name",
+            ));
+        }
+    }
+    let square = Square {
         names,
         is_named,
         cells,
-    })
+        unit: None,
+    };
+    Ok((square, has_row_names && has_column_names))
+}
+
+/// Refuses a `row` at a byte in which no trip is longer than staying. Solvers for tours want a large
+/// number there, but it would be charged between two tasks at one place.
+pub fn check_diagonal(trips: &[f64], row: usize, name: &str, at: usize) -> Result<(), ParseError> {
+    let stay = trips[row];
+    if stay == 0.0 || trips.iter().any(|trip| trip.is_finite() && *trip > stay) {
+        return Ok(());
+    }
+    let message = format!(
+        "no trip from {} is longer than that to itself, so this may be a placeholder",
+        quoted(name)
+    );
+    Err(ParseError::new(at, message).with_hint(
+        "write `0` on the diagonal; time that is spent at a place is a task's `duration`",
+    ))
 }
 
 /// The names of rows that have none.
@@ -173,20 +225,20 @@ pub fn numbered(rows: usize) -> IndexSet<Box<str>> {
 /// The distance or the seconds in a cell; `None` if it is empty.
 fn read_cell(table: &CsvTable, cell: &Cell, measure: Measure) -> Result<Option<f64>, ParseError> {
     let text = &*cell.text;
-    let number = match (table.number(cell), measure) {
-        (Some(number), _) => Some(number * measure.unit()),
+    let number = match (table.number(cell), measure.quantity) {
+        (Some(number), _) => Some(number * measure.factor),
         _ if words::is_missing(text) => return Ok(None),
         _ if untyped::is_infinite(text) && !text.starts_with('-') => return Ok(None),
-        (None, Measure::Time(_)) if !calendar::is_short_time(text) => calendar::elapsed(text),
+        (None, Quantity::Time) if !calendar::is_short_time(text) => calendar::elapsed(text),
         (None, _) => None,
     };
     if let Some(number) = number.filter(|it| (0.0..=MAX_NUMBER).contains(it)) {
         // The sign of -0 would upset the order of distances.
         return Ok(Some(number.abs()));
     }
-    let expected = match measure {
-        Measure::Distance => "a distance from 0",
-        Measure::Time(_) => "a time from 0, such as `90`, `90s` or `00:01:30`",
+    let expected = match measure.quantity {
+        Quantity::Time => "a time from 0, such as `90`, `90s` or `00:01:30`",
+        _ => "a distance from 0",
     };
     Err(ParseError::unexpected(cell.at, &quoted(text), expected)
         .with_hint("leave a cell empty where there is no way"))
@@ -202,8 +254,7 @@ fn has_numbers_as_names(top: &[Cell], lines: &[Line]) -> Result<bool, ParseError
     if !are_alike(top, lines) {
         return Ok(false);
     }
-    let message = "the first row and the first column may be names, or the trips of a place";
-    Err(ParseError::new(top[0].at, message)
+    Err(ParseError::new(top[0].at, NAMES_OR_TRIPS)
         .with_hint("write `place` into the first cell if they are names, and else `0`"))
 }
 

@@ -3,13 +3,15 @@
 //! The place then has the name of its node or row among its attributes, as text, and on a map also its
 //! coordinates. That is all that the model reads.
 
+mod other_units;
+
 use std::cell::RefCell;
-use std::collections::HashMap;
 use std::path::PathBuf;
 use std::sync::Arc;
 
 use huddle_problem::model::route::{Map, Place, PlaceAttributes, Travel};
 use huddle_problem::wording::{amount, count, counted};
+use indexmap::IndexMap;
 use rustc_hash::FxHashSet;
 
 use super::places::{Attributes, Misplaced, degrees};
@@ -37,12 +39,34 @@ struct Snapping {
     path: PathBuf,
     map: Arc<Map>,
     degrees: Option<Degrees>,
-    remarks: Vec<&'static str>,
+    remarks: Vec<String>,
     longest_edge: f64,
-    /// The node of each point so far, and how far away it is.
-    moves: RefCell<HashMap<Point, (u32, f64)>>,
+    /// The area of the map in the projection of its degrees, if `x` and `y` are something else.
+    area_in_degrees: Option<[[f64; 2]; 2]>,
+    /// Where each point so far has gone.
+    moves: RefCell<IndexMap<Point, Move>>,
     /// The nodes that were given by their names.
     named: RefCell<FxHashSet<u32>>,
+}
+
+/// The way of a point to its node.
+struct Move {
+    node: u32,
+    distance: f64,
+    /// The first robot or task at the point.
+    owner: String,
+    attribute: &'static str,
+    is_robot: bool,
+    is_sampled: bool,
+}
+
+/// The robot or the task whose place is sought.
+#[derive(Clone, Copy)]
+struct Owner<'a> {
+    name: &'a str,
+    is_robot: bool,
+    /// Whether that place was drawn at random.
+    is_sampled: bool,
 }
 
 /// A place as it is written, with the bits of its numbers.
@@ -63,6 +87,7 @@ impl Locator {
             snapping: Some(Snapping {
                 path,
                 longest_edge: map.longest_edge(),
+                area_in_degrees: other_units::area_in_degrees(&map, file.degrees.as_ref()),
                 map,
                 degrees: file.degrees,
                 remarks: file.remarks,
@@ -113,8 +138,12 @@ impl Locator {
             let name = row.and_then(|row| self.travel.name(row));
             return Ok(Vec::from_iter(name.map(|it| (names.name, Value::text(it)))));
         };
-        let is_sampled = is_sampled(section, names);
-        let Some(node) = snapping.node_for(attributes, names, named, is_sampled)? else {
+        let owner = Owner {
+            name: owner,
+            is_robot: section.key() == "container",
+            is_sampled: is_sampled(section, names),
+        };
+        let Some(node) = snapping.node_for(attributes, names, named, owner)? else {
             return Ok(Vec::new());
         };
         let map = &snapping.map;
@@ -147,6 +176,13 @@ impl Locator {
         })
     }
 
+    /// Refuses places that seem to be in other units than the map, once all are known.
+    pub fn check_units(&self, at: &Cursor) {
+        if let Some(snapping) = &self.snapping {
+            snapping.check_spread(at);
+        }
+    }
+
     /// Says how the map was read, and how far places have moved.
     pub fn describe(&self, at: &Cursor) {
         let Some(snapping) = &self.snapping else {
@@ -158,19 +194,25 @@ impl Locator {
             counted(map.node_count() as u64, "node"),
             counted(map.edge_count() as u64, "directed edge")
         )];
-        parts.extend(snapping.remarks.iter().map(|it| (*it).to_owned()));
+        parts.extend(snapping.remarks.iter().cloned());
         if map.core().len() < map.node_count() {
             let core = count(map.core().len() as u64);
             parts.push(format!("{core} of the nodes can all reach each other"));
         }
         let moves = snapping.moves.borrow();
-        let moves = moves.values().map(|(_, distance)| *distance);
-        let moves = moves.filter(|it| *it > snapping.tolerance()).collect_vec();
-        if let Some(longest) = moves.iter().copied().reduce(f64::max) {
+        let moves = moves
+            .iter()
+            .filter(|(_, it)| it.distance > snapping.tolerance());
+        let longest = moves
+            .clone()
+            .max_by(|one, other| one.1.distance.total_cmp(&other.1.distance));
+        if let Some((point, longest)) = longest {
             parts.push(format!(
-                "{} moved to the nearest node, by at most {}",
-                counted(moves.len() as u64, "place"),
-                amount(longest)
+                "{} moved to the nearest node, by at most {}{}, for {}",
+                counted(moves.count() as u64, "place"),
+                amount(longest.distance),
+                if point.is_projected { " m" } else { "" },
+                quoted(&longest.owner)
             ));
         }
         at.context.describe_table(&snapping.path, &parts.join("; "));
@@ -184,8 +226,9 @@ impl Snapping {
         attributes: Attributes,
         names: PlaceAttributes,
         named: Option<Place>,
-        is_sampled: bool,
+        owner: Owner,
     ) -> Result<Option<u32>, Misplaced> {
+        let is_sampled = owner.is_sampled;
         let named = named.and_then(|place| place.node);
         let point = match named {
             // A name then decides alone.
@@ -199,13 +242,23 @@ impl Snapping {
                 let distance = |(point, _)| self.distance(point, node);
                 (node, point.map_or(0.0, distance))
             }
-            (None, Some((point, _))) => self.nearest(point),
+            (None, Some((point, attribute))) => {
+                let (node, distance) = self.nearest(point, owner, attribute);
+                if !is_sampled && distance > self.tolerance() {
+                    self.check_not_in_degrees(point, names)?;
+                }
+                (node, distance)
+            }
         };
         self.check_size(names)?;
-        let Some((_, attribute)) = point.filter(|_| distance > self.longest_edge && !is_sampled)
+        let Some((point, attribute)) =
+            point.filter(|_| distance > self.longest_edge && !is_sampled)
         else {
             return Ok(Some(node));
         };
+        if named.is_none() {
+            self.check_not_cut_off(point, names, attribute)?;
+        }
         let which = match named {
             Some(_) => format!("its `{}`", names.name),
             None => "the nearest node that robots can reach and leave".to_owned(),
@@ -221,6 +274,33 @@ impl Snapping {
             hint: Some(format!(
                 "give places in the units of the map, {}",
                 self.extent()
+            )),
+        })
+    }
+
+    /// Refuses a point that is too far from the largest component, if it is close to another node.
+    fn check_not_cut_off(
+        &self,
+        point: Point,
+        names: PlaceAttributes,
+        attribute: &str,
+    ) -> Result<(), Misplaced> {
+        let nodes = (0..self.map.node_count() as u32).map(|it| (it, self.distance(point, it)));
+        let close = nodes.filter(|(_, distance)| *distance <= self.longest_edge);
+        let Some((node, _)) = close.min_by(|one, other| one.1.total_cmp(&other.1)) else {
+            return Ok(());
+        };
+        let node = self.map.name(node);
+        Err(Misplaced {
+            attribute: attribute.to_owned(),
+            problem: format!(
+                "but its nearest node, {}, is cut off: there is no way from the main part of the \
+                 map to it, or none back",
+                quoted(node)
+            ),
+            hint: Some(format!(
+                "connect it, or write `{}: {node:?}` to keep it there",
+                names.name
             )),
         })
     }
@@ -295,13 +375,23 @@ impl Snapping {
         Place::new(x, y, point.height.map_or(place.z, f64::from_bits)).distance(place)
     }
 
-    fn nearest(&self, point: Point) -> (u32, f64) {
-        *self.moves.borrow_mut().entry(point).or_insert_with(|| {
+    fn nearest(&self, point: Point, owner: Owner, attribute: &'static str) -> (u32, f64) {
+        let mut moves = self.moves.borrow_mut();
+        let found = moves.entry(point).or_insert_with(|| {
             let flat = point.flat.map(f64::from_bits);
             let height = point.height.map(f64::from_bits);
-            self.map
-                .nearest(self.places(point), flat, height, self.tolerance())
-        })
+            let places = self.places(point);
+            let (node, distance) = self.map.nearest(places, flat, height, self.tolerance());
+            Move {
+                node,
+                distance,
+                owner: owner.name.to_owned(),
+                attribute,
+                is_robot: owner.is_robot,
+                is_sampled: owner.is_sampled,
+            }
+        });
+        (found.node, found.distance)
     }
 
     fn tolerance(&self) -> f64 {

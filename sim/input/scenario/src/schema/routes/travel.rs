@@ -14,6 +14,7 @@ use super::clock::Clock;
 use super::locator::Locator;
 use super::refuse_attribute;
 use crate::import::scanner::ParseError;
+use crate::import::table::units::Quantity;
 use crate::import::{Format, MAX_FILE_BYTES, Options};
 use crate::schema::container::read_format;
 use crate::schema::prelude::*;
@@ -42,9 +43,16 @@ section! {
         /// whether the edges of a graph are directed if the file does not specify it
         directed: bool = Boolean.or("false"),
         /// the neighbours of a cell of a grid: 8, with diagonal steps that cut no corners, or 4
-        neighbours: u32 = Integer(4, 8).or("8"),
+        neighbours: u32 = Any(&[Integer(4, 4), Integer(8, 8)]).or("8") => read_neighbours,
         /// the length of the side of a cell of a grid
         cell: f64 = Number(1e-6, 1e9).or("1").such_as(&["0.5"]),
+    }
+}
+
+fn read_neighbours(at: &Cursor) -> Option<u32> {
+    match at.node.content {
+        Content::Integer(count @ (4 | 8)) => Some(count as u32),
+        _ => at.mismatch_with("4 or 8"),
     }
 }
 
@@ -109,9 +117,6 @@ fn read_map(at: &Cursor) -> Option<(PathBuf, MapFile)> {
         let message = format!("`{}` applies only to {only}", other.key());
         return other.on_key().fail(message, None);
     }
-    if ![4, 8].contains(&source.neighbours) {
-        return at.get("neighbours")?.mismatch_with("4 or 8");
-    }
 
     let named = at.get("file").unwrap_or(*at);
     let (path, text) = read_file(&named, &source.file)?;
@@ -163,12 +168,12 @@ fn read_file(at: &Cursor, name: &str) -> Option<(PathBuf, String)> {
 }
 
 fn read_matrices(at: &Cursor, routes: &Cursor, robots: &mut ContainerBuilder) -> Option<Locator> {
-    let in_time = Measure::Time(Clock::of(at).seconds_per_unit());
-    let read = |key, measure| match routes.get(key) {
-        Some(at) => read_square(&at, measure).map(Some),
+    let read = |key, quantity, factor| match routes.get(key) {
+        Some(at) => read_square(&at, Measure { quantity, factor }).map(Some),
         None => Some(None),
     };
-    let (distances, times) = (read("distances", Measure::Distance), read("times", in_time));
+    let distances = read("distances", Quantity::Length, 1.0);
+    let times = read("times", Quantity::Time, Clock::of(at).seconds_per_unit());
     let (distances, times) = (distances?, times?);
     let names = distances.as_ref().or(times.as_ref())?.names.clone();
 
@@ -208,18 +213,23 @@ fn read_rows(at: &Cursor, measure: Measure) -> Option<Square> {
         }
         for (column, cell) in values.enumerate() {
             cells.push(if !cell.is_null() {
-                cell.number()?.abs() * measure.unit()
+                cell.number()?.abs() * measure.factor
             } else if column == position {
                 0.0
             } else {
                 f64::INFINITY
             });
         }
+        let trips = &cells[position * size..];
+        if let Err(error) = matrix::check_diagonal(trips, position, &position.to_string(), 0) {
+            return row.fail(error.message, error.hint);
+        }
     }
     Some(Square {
         names: matrix::numbered(size),
         is_named: false,
         cells,
+        unit: None,
     })
 }
 
@@ -243,9 +253,12 @@ fn read_square(at: &Cursor, measure: Measure) -> Option<Square> {
     if !square.is_named {
         line += ", numbered from 0";
     }
-    if let Measure::Time(_) = measure {
-        let unit = at.sibling("time_unit").and_then(|unit| unit.node.text());
+    let stated = square.unit.map(|unit| unit.name);
+    if measure.quantity == Quantity::Time {
+        let unit = stated.or_else(|| at.sibling("time_unit")?.node.text());
         line += &format!("; plain numbers in {}", unit.unwrap_or("s"));
+    } else if let Some(unit) = stated {
+        line += &format!("; numbers in {unit}, so other lengths count as m, and speeds as m/s");
     }
     let missing = square.cells.iter().filter(|it| it.is_infinite()).count();
     if missing > 0 {
