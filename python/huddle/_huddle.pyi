@@ -1,4 +1,4 @@
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 from datetime import timedelta
 from os import PathLike
 from pathlib import Path
@@ -116,8 +116,8 @@ class Node:
         """How good a route is under the objective, the greater the better; `None` if it is not feasible."""
     def is_feasible(self, route: Iterable[str]) -> bool:
         """Whether this robot can visit these request nodes in this order."""
-    def travel_time(self, a: str, b: str) -> float:
-        """The seconds that this robot needs between two tasks, named places, or its own name for its start."""
+    def travel_time(self, a: Hashable, b: Hashable) -> float:
+        """The seconds between two tasks, nodes or rows. The name of this robot stands for its start."""
     @property
     def now(self) -> float:
         """The simulated time in seconds. `huddle.check` proves nothing about strategies that use it."""
@@ -295,7 +295,7 @@ class Seat:
     free: dict[str, float]
     def position(self) -> tuple[float, float, float]: ...
     def route(self) -> list[str]: ...
-    def travel_time(self, a: str, b: str) -> float: ...
+    def travel_time(self, a: Hashable, b: Hashable) -> float: ...
     def record(self, name: str, number: float) -> None: ...
 
 class HeldFile:

@@ -86,11 +86,12 @@ class Bidder:
         """In a mission, the tasks that its robot is driving to, in order, with the one at which it is."""
         return self._node.route()
 
-    def travel_time(self, a: str, b: str) -> float:
+    def travel_time(self, a: Hashable, b: Hashable) -> float:
         """The seconds that its robot needs from `a` to `b`; `inf` if there is no way.
 
         Each is the name of a task, of a node of the map or a row of the matrix, or of the robot itself. That
-        stands for its start, and in a mission for where it is, or where its work ends.
+        stands for its start, and in a mission for where it is, or where its work ends. What is no string,
+        such as an integer, is always a node or a row.
         """
         return self._node.travel_time(a, b)
 

@@ -204,11 +204,7 @@ impl Seat {
         Ok(self.route.iter().map(|task| &**task).collect())
     }
 
-    fn travel_time<'py>(
-        &self,
-        a: &Bound<'py, PyString>,
-        b: &Bound<'py, PyString>,
-    ) -> PyResult<f64> {
+    fn travel_time<'py>(&self, a: &Bound<'py, PyAny>, b: &Bound<'py, PyAny>) -> PyResult<f64> {
         let origin = self.origin.as_ref().ok_or_else(no_robot)?;
         let traveller = Traveller {
             name: &self.name,

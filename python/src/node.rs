@@ -435,12 +435,9 @@ impl Node {
     /// The seconds that this robot needs from `a` to `b`; `inf` if there is no way. Each is
     /// the name of a task, of this robot for where it sets off, or of a node of the map or a row of
     /// the matrix. The trip from a delivery begins at its destination. In a mission, the robot sets off
-    /// where it is, or else where its work ends; on a map, it finishes its edge first.
-    fn travel_time<'py>(
-        &self,
-        a: &Bound<'py, PyString>,
-        b: &Bound<'py, PyString>,
-    ) -> PyResult<f64> {
+    /// where it is, or else where its work ends; on a map, it finishes its edge first. What is no
+    /// string, such as an integer, is always a node or a row.
+    fn travel_time<'py>(&self, a: &Bound<'py, PyAny>, b: &Bound<'py, PyAny>) -> PyResult<f64> {
         let site = self.site()?;
         let robot = match &self.robot {
             Some(onboard) => onboard.when_free(),

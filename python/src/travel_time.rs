@@ -29,10 +29,13 @@ impl Traveller<'_> {
     /// The seconds between two names. `task` finds those of the tasks that the robot knows.
     pub fn seconds<'py>(
         &self,
-        names: [&Bound<'py, PyString>; 2],
+        names: [&Bound<'py, PyAny>; 2],
         task: impl Fn(&Bound<'py, PyString>) -> Option<RequestId>,
     ) -> PyResult<f64> {
-        let [from, to] = names.map(|name| self.stop(name, task(name)));
+        let [from, to] = names.map(|name| match name.cast::<PyString>() {
+            Ok(name) => self.stop(name, task(name)),
+            Err(_) => self.node(name),
+        });
         let (from, to) = (from?, to?);
         let (start, delay) = match from {
             Stop::Task(task) => (task.last_place(), 0),
@@ -53,6 +56,16 @@ impl Traveller<'_> {
             _ => travel.seconds(start, end, self.robot.speed),
         };
         Ok(delay as f64 / SECOND as f64 + seconds)
+    }
+
+    /// The node or the row that an integer or a tuple stands for, even if a task has its name.
+    fn node(&self, key: &Bound<'_, PyAny>) -> PyResult<Stop> {
+        let place = self.tender.travel().find(&key.str()?.to_cow()?);
+        place.map(Stop::Node).ok_or_else(|| {
+            PyValueError::new_err(format!(
+                "`{key}` is no node of a map and no row of a matrix; names of tasks are strings"
+            ))
+        })
     }
 
     fn stop(&self, name: &Bound<'_, PyString>, task: Option<RequestId>) -> PyResult<Stop> {

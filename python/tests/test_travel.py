@@ -179,8 +179,45 @@ def test_matrices_come_from_arrays_data_frames_and_lists():
         one_trip(0, 1, distances=np.zeros((2, 3)))
     with pytest.raises(huddle.ScenarioError, match="a distance from 0"):
         one_trip(0, 1, distances=-cells)
-    with pytest.raises(TypeError, match="divide durations"):
-        one_trip(0, 1, times=np.ones((2, 2), dtype="timedelta64[s]"))
+
+
+def test_durations_keep_their_own_unit():
+    minutes = np.array([[0, 4], ["NaT", 0]], dtype="timedelta64[m]")
+    for matrix in [minutes, pd.DataFrame(minutes.astype("timedelta64[s]"))]:
+        for unit in ["s", "h"]:
+            assert one_trip(0, 1, times=matrix, time_unit=unit).run().metrics["makespan_ms"] == 240_000
+        assert one_trip(1, 0, times=matrix).run().stitching == {}
+    with pytest.raises(TypeError, match="give durations as `times`"):
+        one_trip(0, 1, distances=minutes)
+    with pytest.raises(TypeError, match="only numbers, or only durations"):
+        one_trip(0, 1, times=pd.DataFrame({0: [0, 1], 1: pd.to_timedelta([4, 0], unit="s")}))
+
+
+def test_the_attributes_of_edges_count_as_in_a_file():
+    assert (
+        one_trip(0, 1, map=nx.Graph([(0, 1, {"length_km": 2, "oneway": False})])).run().metrics["distance"]
+        == 2000
+    )
+    with pytest.raises(huddle.ScenarioError, match="undirected"):
+        one_trip(0, 1, map=nx.Graph([(0, 1, {"length": 2, "oneway": True})]))
+
+
+def test_an_integer_is_a_node_even_if_a_task_has_its_name():
+    class Asking(huddle.Bidder):
+        def bid(self, lot):
+            assert [self.travel_time(0, to) for to in (3, np.int64(3), "3")] == [15, 15, 5]
+            with pytest.raises(ValueError, match="no node"):
+                self.travel_time(0, 4)
+            return 1
+
+    street = nx.path_graph(4)
+    nx.set_edge_attributes(street, 10, "length")
+    run = huddle.Scenario(
+        container={"nodes": {"van": {"type": "robot", "place": 0, "speed": 2}}},
+        request={"3": {"type": "robot", "place": 1}},
+        routes={"map": street},
+    ).run(bidder=Asking())
+    assert run.stitching == {"3": "van"}
 
 
 class Surveyor(huddle.Node):
