@@ -60,9 +60,8 @@ class ClosestFirst(huddle.Node):
         is_beaten = own and any(want[0] == own[0] and (want, name) < (own, self.name) for want, name in wants)
         if not self.working_on() and (own is None or own[0] not in tasks or is_beaten):
             free = set(self.bids) - {want[0] for want, _ in wants}
-            ways = [
-                (task, self.travel_time(self.name, task) * self.attributes["speed"]) for task in sorted(free)
-            ]
+            speed = float(self.attributes["speed"])
+            ways = [(task, self.travel_time(self.name, task) * speed) for task in sorted(free)]
             self.want = min((way for way in ways if way[1] < math.inf), key=lambda it: it[1], default=None)
         if self.must_tell or self.want != own:
             self.must_tell = False

@@ -164,7 +164,7 @@ class Hungarian(Rounds):
             return {work: 0.0}
         tasks = self.open_tasks()
         feasible = [it for it in self.bids if self.is_feasible([it])]
-        own = {it: self.travel_time(self.name, it) * self.attributes["speed"] for it in feasible}
+        own = {it: self.travel_time(self.name, it) * float(self.attributes["speed"]) for it in feasible}
         # All robots must order the matrix alike, so that they break ties alike.
         rows = dict(sorted({**others, self.name: own}.items()))
         # Staying idle costs more than any assignment, and a task that a robot cannot do costs even more.
