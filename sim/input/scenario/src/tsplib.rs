@@ -126,7 +126,7 @@ fn read(text: &str) -> Result<Problem, ParseError> {
         match (&*head.entry().0, header.weights) {
             (CITIES, _) | (DRAWING, Weights::Explicit) => cities = read_cities(&body, end, header)?,
             (DISTANCES, Weights::Explicit) => {
-                distances = Some(read_distances(head, &body, end, header)?)
+                distances = Some(read_distances(head, &body, end, header)?);
             }
             (DRAWING, _) => {}
             (keyword, _) => {

@@ -15,6 +15,9 @@ const MAX_SENTENCES: usize = 9;
 /// The most metrics that get a sentence for two values, besides failures and one loss.
 const MAX_METRICS: usize = 3;
 
+/// What qualifies the sentences about a contrast, if anything does.
+type Caveat<'a> = &'a dyn Fn(&Contrast) -> Option<String>;
+
 /// What differs between two values of a field, at any combination of the other fields.
 struct Comparison<'a> {
     contrasts: &'a [Contrast],
@@ -116,7 +119,7 @@ impl StudySummary {
         } else {
             1
         };
-        let caveats: [&dyn Fn(&Contrast) -> Option<String>; 4] = [
+        let caveats: [Caveat; 4] = [
             &|contrast| self.not_compared(contrast, worst_rank),
             &|contrast| self.contradiction(contrast),
             &|contrast| self.shared_failures(contrast, &told),
