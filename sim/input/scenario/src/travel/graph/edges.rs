@@ -191,8 +191,7 @@ impl<'g> Names<'g> {
     fn directions(&self, edge: &Edge, format: Format) -> Result<[bool; 2], Mistake> {
         let as_declared = [true, !edge.directed];
         let mut names = self.one_way.iter();
-        let Some((name, value)) = names.find_map(|it| Some((*it, edge.attributes.get(it)?)))
-        else {
+        let Some((name, value)) = names.find_map(|it| Some((*it, edge.attributes.get(it)?))) else {
             return Ok(as_declared);
         };
         // Only a row keeps its ends in order. In a directed graph, the way back is another edge.
