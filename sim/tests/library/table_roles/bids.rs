@@ -429,6 +429,26 @@ fn a_matrix_shows_itself_by_its_lots_or_its_cells() {
 }
 
 #[test]
+fn prices_with_a_currency_do_not_make_a_list_of_a_matrix() {
+    let scenario = scenario(&["A", "B", "C"], "");
+    let spellings = ["$#.00", "£#", "# €", "$1,#.00", "¥#"];
+    for (spelling, columns) in iproduct!(spellings, 1..8) {
+        let cell = |row: usize, column: usize| match columns >> column & 1 {
+            0 => format!("{}.5", 200 + 10 * row + column),
+            _ => spelling.replace('#', &(100 + 10 * row + column).to_string()),
+        };
+        let rows = ["A", "B", "C"].iter().enumerate().map(|(row, name)| {
+            let cells = (0..3).map(|column| format!("{:?}", cell(row, column)));
+            format!("{name},{}\n", cells.format(","))
+        });
+        let table = format!("Contractor,Roof,Pipes,Wiring\n{}", rows.format(""));
+        let first = cell(0, usize::trailing_zeros(columns) as usize);
+        let found = format!("found `{first}`, expected a number");
+        assert_refused(&[&table], &scenario, &[&found]);
+    }
+}
+
+#[test]
 fn no_column_of_numbers_gets_its_role_by_a_guess() {
     let scenario = scenario(&["A", "B"], "");
     for (table, reading) in [

@@ -27,6 +27,8 @@ const MAX_UNNAMED_NUMBERS: usize = 4;
 /// The most readings that a hint offers.
 const MAX_OFFERED: usize = 4;
 
+const CURRENCIES: [char; 4] = ['$', '€', '£', '¥'];
+
 /// What the heading and the first cells of a column show.
 struct Column<'t> {
     position: usize,
@@ -77,13 +79,16 @@ impl<'t> Column<'t> {
                 .filter(|(_, code)| is_currency(code));
             let digits = with_code
                 .map_or(&*cell.text, |(amount, _)| amount)
-                .replace(['$', '€', '£', '¥', '%', ',', '.', ' '], "");
+                .replace(CURRENCIES, "")
+                .replace(['%', ',', '.', ' '], "");
             let has_digits = digits.contains(|it: char| it.is_ascii_digit());
             table.number(cell).is_some()
                 || !calendar::looks_like_time(&cell.text)
                     && (digits.parse::<i64>().is_ok()
                         || has_digits && words::mentions_scores(heading))
         };
+        let is_price = |cell: &Cell| cell.text.contains(CURRENCIES) && is_amount(cell);
+        let is_word = |cell: &Cell| !is_score(table, cell) && !is_price(cell);
         let has_lots = different.iter().all(|cell| (known.is_lot)(&cell.text));
         let bidders = bidders.count();
         let noun = noun_of(heading);
@@ -97,9 +102,9 @@ impl<'t> Column<'t> {
             // One word may be a mistyped score, which is reported in its place.
             has_scores: cells.clone().take(2).any(is_amount)
                 || cells.clone().all(|it| is_score(table, it)),
-            has_words: cells.clone().take(2).all(|it| !is_score(table, it)),
+            has_words: cells.clone().take(2).all(is_word),
             has_times: bidders == 0 && calendar::looks_like_time(&different[0].text),
-            may_name: different.iter().all(is_name)
+            may_name: different.iter().all(|it| is_name(it) && !is_price(it))
                 || words::names_rows(heading)
                 || has_lots
                 || bidders == different.len(),
