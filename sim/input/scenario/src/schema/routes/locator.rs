@@ -251,11 +251,13 @@ impl Snapping {
             }
         };
         self.check_size(names)?;
-        let Some((point, attribute)) =
-            point.filter(|_| distance > self.longest_edge && !is_sampled)
-        else {
+        let Some((point, attribute)) = point else {
             return Ok(Some(node));
         };
+        let is_too_far = distance > self.longest_edge && !is_sampled;
+        if !is_too_far {
+            return Ok(Some(node));
+        }
         if named.is_none() {
             self.check_not_cut_off(point, names, attribute)?;
         }
