@@ -1,4 +1,4 @@
-# Builds the program and the Python package for all systems, and attaches them to the release of a tag such as v0.3.0.
+# Builds the program and the Python package for all systems, and attaches them to the release of a tag such as v0.4.0.
 name: Release
 
 on:
