@@ -352,7 +352,7 @@ fn an_older_journal_is_read_and_kept_but_its_runs_are_repeated() {
 
 #[test]
 fn the_run_of_an_older_checkpoint_is_repeated_with_a_note() {
-    for release in ["0.2.0", "0.3.0"] {
+    for release in ["0.2.0", "0.3.0", "0.4.0"] {
         let place = files_of(release);
         let run = "run ring.yaml --record summary --no-charts --format json";
         let repeated = done(&place, &format!("{run} --processes 1 --checkpoint 1ms"));
@@ -436,33 +436,16 @@ fn the_folders_and_the_journal_of_0_2_0_open() {
     assert_eq!(revenues, ["15", "15", "8", "8"]);
 }
 
-#[test]
-fn the_folders_and_the_journal_of_0_3_0_open() {
-    let place = files_of("0.3.0");
+/// Asserts that the folders and the journal of a release open. A run is given by its folder, a
+/// text of its page, a part of its work, and a text of the explanation of that part.
+#[track_caller]
+fn assert_release_opens(release: &str, inputs: &[&str], runs: &[[&str; 4]]) {
+    let place = files_of(release);
     // The folders have their own copies.
-    for input in ["lots.csv", "jobs.csv"] {
+    for input in inputs {
         fs::remove_file(place.path(input)).unwrap();
     }
-    for (run, shown, part, explained) in [
-        (
-            "auction/seed0-ascending-virtual",
-            "below its reserve of 8",
-            "vase",
-            "stopped at a bid of 7",
-        ),
-        (
-            "market/seed0-contract_net-virtual",
-            r#""payment_rule":"vcg""#,
-            "1",
-            "too expensive",
-        ),
-        (
-            "teams/seed0-ssi-virtual",
-            r#""tasks_done":1"#,
-            "beam",
-            "done by A and B after 11 s",
-        ),
-    ] {
+    for [run, shown, part, explained] in runs {
         assert_opens(&place, &format!("output/{run}"), shown);
         let ended = done(&place, &format!("explain output/{run} {part}"));
         assert!(ended.output.contains(explained), "{ended:?}");
@@ -473,6 +456,56 @@ fn the_folders_and_the_journal_of_0_3_0_open() {
         &format!("sweep --merge {JOURNAL} -o merged --no-charts"),
     );
     assert_merged_as_stored(&place);
+}
+
+#[test]
+fn the_folders_and_the_journal_of_0_3_0_open() {
+    let runs = [
+        [
+            "auction/seed0-ascending-virtual",
+            "below its reserve of 8",
+            "vase",
+            "stopped at a bid of 7",
+        ],
+        [
+            "market/seed0-contract_net-virtual",
+            r#""payment_rule":"vcg""#,
+            "1",
+            "too expensive",
+        ],
+        [
+            "teams/seed0-ssi-virtual",
+            r#""tasks_done":1"#,
+            "beam",
+            "done by A and B after 11 s",
+        ],
+    ];
+    assert_release_opens("0.3.0", &["lots.csv", "jobs.csv"], &runs);
+}
+
+#[test]
+fn the_folders_and_the_journal_of_0_4_0_open() {
+    let runs = [
+        [
+            "auction/seed0-prices-virtual",
+            r#""held_twice_ms":2695"#,
+            "vase",
+            "of 5.001",
+        ],
+        [
+            "market/seed0-contract_net-virtual",
+            "late or lost",
+            "0",
+            "1 bid met the deadline of 50 ms; late or lost: far",
+        ],
+        [
+            "warehouse/seed0-exchange-virtual",
+            r#""channel_busy":0.018625"#,
+            "parcel",
+            "done by A after 8 s",
+        ],
+    ];
+    assert_release_opens("0.4.0", &["lots.csv", "jobs.csv", "floor.map"], &runs);
 }
 
 #[test]
