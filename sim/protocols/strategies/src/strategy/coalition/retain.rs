@@ -11,8 +11,9 @@
 //!
 //! All offers of links are kept.
 //!
-//! Selecting from selections gives the same set as selecting from all bids, in whatever order. So
-//! merging is a join, and the set is a state-based CRDT.
+//! Without a ceiling, selecting from selections gives the same set as selecting from all bids, in
+//! whatever order. So merging is a join, and the set is a state-based CRDT. A bid that misses a
+//! ceiling may reach it later, so its owner adds it again at each merge.
 //!
 //! [`Retained::merge`] gives the same set faster. It reuses what is known about the sets to merge.
 //! [`Retained::admits`] tests single bids against a set, so that most messages need no new
