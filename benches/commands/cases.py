@@ -61,7 +61,7 @@ for values in numpy.random.default_rng({seed}).uniform(0, 100, ({size}, 5, 1)):
 
 # Why some rows grow faster than their input.
 CBBA = "Under `cbba`, each host sends more and larger messages in a larger container."
-CLASSIC = "`classic` need not settle. A run that does not goes on until its time limit."
+CLASSIC = "`classic` and `classic_sync` need not settle. On 100 hosts, both are timed until their time limit."
 JOBS = "Under `contract_net`, hosts grow with the jobs, and a message takes longer among more hosts."
 ASK = "For `ask`, nodes grow with the pods, and each pod that moves is tried on the nodes that are left."
 ASCENDING = "Under `ascending`, every node hears every raise, so bytes grow with the square of the hosts."
