@@ -186,7 +186,9 @@ pub fn repeats(recorded: &Recording, outcome: &Outcome) -> bool {
     let summary = &recorded.summary;
     let jobs = &recorded.jobs.replay.jobs;
     let mut again = summarise(&outcome.run, outcome.jobs(), outcome.messages);
-    let before = summary.jobs();
+    let mut before = summary.jobs().clone();
+    forget_reasons(&mut again);
+    forget_reasons(&mut before);
     if before.measurement.is_none() && again.measurement.take().is_some() {
         // An earlier release has taken these means over the whole run, so they cannot be compared.
         again.allocated.clone_from(&before.allocated);
@@ -199,8 +201,16 @@ pub fn repeats(recorded: &Recording, outcome: &Outcome) -> bool {
     // It is compared as it would be stored.
     let again =
         serde_json::to_string(&again).and_then(|text| serde_json::from_str::<JobsSummary>(&text));
-    again.is_ok_and(|again| again == *before)
+    again.is_ok_and(|again| again == before)
         && (jobs.is_empty() || *jobs == replay::replay(&outcome.run, outcome.jobs()).jobs)
+}
+
+/// Reasons are no part of how a run ends, and each release may word and group them in its own way.
+fn forget_reasons(summary: &mut JobsSummary) {
+    summary.unplaced.clear();
+    for event in summary.disruptions.iter_mut().flat_map(|it| &mut it.events) {
+        event.unplaced.clear();
+    }
 }
 
 /// How many jobs are in each state.
