@@ -311,6 +311,30 @@ fn jobs_are_explained_from_the_recording_unless_their_file_gives_the_same_run() 
     assert_as_stored(true);
 }
 
+#[test]
+fn jobs_are_explained_in_full_although_their_reasons_were_stored_in_other_words() {
+    let scenario = "version: 1\nname: it\n\
+        container: {nodes: {a: {cpu: 4}, b: {cpu: 4}}, edges: [[a, b]]}\nresources: {cpu: {}}\n\
+        workload: {jobs: {web: {demand: {cpu: 3}}}, arrivals: {interval: 1s}, until: {jobs: 4}}\n\
+        bidding: {strategy: central}\nevents: [{at: 10s, crash: b}]\n";
+    let place = Place::with(&[("it.yaml", scenario)]);
+    done(&place, "run --no-charts it.yaml");
+    let folder = "output/it/seed0-central-virtual";
+    let explain = format!("explain {folder} 0 3");
+    let plain = done(&place, &explain);
+
+    let file = format!("{folder}/summary.json");
+    let mut summary = read_json(&place, &file);
+    for reasons in ["/unplaced", "/disturbed/events/0/unplaced"] {
+        let first = &mut summary.pointer_mut(reasons).unwrap()[0];
+        first["why"] = json!("no room");
+        first.as_object_mut().unwrap().remove("example_at_ms");
+    }
+    fs::write(place.path(&file), summary.to_string()).unwrap();
+    let again = done(&place, &explain);
+    assert_eq!((again.output, again.error), (plain.output, String::new()));
+}
+
 /// Asserts that the study in `merged` has every column of the stored runs, with the same cells.
 #[track_caller]
 fn assert_merged_as_stored(place: &Place) {
@@ -427,6 +451,10 @@ fn the_folders_and_the_journal_of_0_2_0_open() {
     fs::remove_file(place.path("lots.csv")).unwrap();
     let explained = done(&place, "explain output/auction/seed0-prices-virtual").output;
     assert!(explained.contains("vase") && explained.contains("Ann"));
+    // As that release said of the two losers of each lot.
+    for reason in ["dropped out at a price of 6", "never had the highest bid"] {
+        assert_eq!(explained.matches(reason).count(), 2, "{explained}");
+    }
 
     done(
         &place,

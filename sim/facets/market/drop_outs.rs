@@ -10,7 +10,9 @@ use huddle_problem::model::{ContainerId, Credits, RequestId};
 use huddle_problem::outcome::Outcome;
 use huddle_record::file::{if_present, read_rows};
 use huddle_record::table::Columns;
-use huddle_record::{DropOut, DropOuts, FileError, FormatVersion, ReadError};
+use huddle_record::{
+    DropOut, DropOuts, FileError, FormatVersion, LastBids, PriceTable, ReadError, Recording,
+};
 
 use super::history::Standing;
 use super::last_prices::LastPrices;
@@ -107,4 +109,55 @@ pub fn read(folder: &Path, version: FormatVersion) -> Result<Option<DropOuts>, R
             reason: FileError::Io(io::Error::other("a number is damaged")),
         })
     })
+}
+
+/// Derives the table for a folder from before 0.4.0, which has none, from its prices and events.
+/// `None` if any bid is missing, since the prices alone would be misleading.
+pub fn migrate(recording: &Recording) -> Option<DropOuts> {
+    let prices = recording.sections.get::<PriceTable>()?;
+    let record = recording.bids.as_ref()?;
+    let requests = &recording.time_series.as_ref()?.requests;
+    let has_all_bids =
+        record.total == record.bids.len() as u64 && recording.summary.event_nodes.is_none();
+    if !has_all_bids || recording.sections.get::<LastBids>().is_some() {
+        return None;
+    }
+
+    // For each request node and bidder, the first row of prices that can have beaten its last bid.
+    let mut first_rows: BTreeMap<(&str, &str), usize> = BTreeMap::new();
+    let mut advance = |names, row: usize| {
+        let first = first_rows.entry(names).or_default();
+        *first = row.max(*first);
+    };
+    for (request, rows) in &prices.requests {
+        for (position, row) in rows.iter().enumerate() {
+            if let Some(holder) = &row.holder {
+                advance((request.as_str(), holder.as_str()), position + 1);
+            }
+        }
+    }
+    for bid in record.bids.iter().filter(|bid| bid.credits.is_some()) {
+        let request = requests.get(bid.request as usize)?.name.as_str();
+        let rows = prices.requests.get(request).map_or(&[][..], Vec::as_slice);
+        let at_ms = crate::milliseconds(bid.at);
+        let later = rows.partition_point(|row| row.at_ms <= at_ms);
+        advance((request, bid.bidder.as_str()), later.saturating_sub(1));
+    }
+
+    let losers = first_rows
+        .into_iter()
+        .filter_map(|((request, node), first)| {
+            let rows = prices.requests.get(request)?;
+            let next_held = rows[first..].iter().find(|row| row.holder.is_some());
+            let beating = next_held.or(rows.last())?;
+            if beating.holder.as_deref() == Some(node) {
+                return None;
+            }
+            Some(DropOut {
+                request: request.to_owned(),
+                node: node.to_owned(),
+                price: beating.price?,
+            })
+        });
+    Some(DropOuts(losers.collect()))
 }

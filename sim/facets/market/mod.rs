@@ -168,7 +168,8 @@ impl Results for Market {
         if let Some(bids) = last_bids::read(folder, version)? {
             recording.sections.insert(bids);
         }
-        if let Some(losers) = drop_outs::read(folder, version)? {
+        let losers = drop_outs::read(folder, version)?;
+        if let Some(losers) = losers.or_else(|| drop_outs::migrate(recording)) {
             recording.sections.insert(losers);
         }
         Ok(())
