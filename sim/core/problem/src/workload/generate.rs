@@ -123,7 +123,9 @@ pub(super) fn jobs(workload: &Workload, container: &Container, seed: u64) -> Vec
             is_over |= until.time.is_some_and(|last| arrives > last);
             is_over |= Some(jobs.len() as u64) == until.jobs;
             let runs_there = runs_already && (copy as usize) < kind.running.len();
-            if jobs.len() as u64 == Workload::MAX_JOBS {
+            // The reader can only estimate how many jobs arrive at random, so a run may have more
+            // than the limit. This bound keeps an endless workload from exhausting the memory.
+            if jobs.len() as u64 == 2 * Workload::MAX_JOBS {
                 break 'all;
             } else if is_over && !runs_there {
                 break;

@@ -371,6 +371,32 @@ fn what_would_never_end_is_refused_at_its_place() {
     );
 }
 
+#[test]
+fn listed_jobs_beyond_the_limit_are_refused_unless_their_arrivals_end_before() {
+    let scenario = |kinds: usize, more: &str, rest: &str| {
+        let kind = |number| format!("k{number}: {{demand: {{cpu: 1}}, replicas: 50000{more}}}");
+        let jobs = (0..kinds).map(kind).collect::<Vec<_>>().join(", ");
+        without_request(&format!(
+            "container: {{nodes: {{a: {{cpu: 4}}}}}}\nresources: {{cpu: {{}}}}\n\
+             request:\nmapping:\nworkload: {{jobs: {{{jobs}}}, arrivals: {{interval: 1s}}, {rest}}}"
+        ))
+    };
+    for (more, rest) in [
+        ("", "order: listed"),
+        ("", "order: listed, until: {time: 80s}"),
+        (", weight: 0", "until: {time: 1h}"),
+    ] {
+        let refused = reported(&scenario(81, more, rest));
+        let expected = "too many jobs: 4050000, the limit is 4000000";
+        assert!(refused.contains(expected), "{refused}");
+        load(&scenario(80, more, rest)).unwrap();
+    }
+    for until in ["time: 79s", "jobs: 4000000"] {
+        let rest = format!("order: listed, until: {{{until}}}");
+        load(&scenario(81, "", &rest)).unwrap();
+    }
+}
+
 /// The least scenario without its request.
 fn without_request(sections: &str) -> String {
     let text = with(sections);
