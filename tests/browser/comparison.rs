@@ -1,6 +1,6 @@
 //! `comparison.html` in a browser.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use crate::accessible::assert_accessible;
 use crate::browser::Browser;
@@ -24,6 +24,25 @@ fn compared(scenario: &str, others: &[&str]) -> (Run, PathBuf) {
 
 #[test]
 #[ignore = "needs a browser"]
+fn a_comparison_says_that_its_runs_are_from_different_releases() {
+    let browser = Browser::shared();
+    let run = Run::own(SIXTY, "");
+    let earlier = Path::new(env!("CARGO_MANIFEST_DIR"))
+        .join("tests/command_line/stored/0.1.0/output/request/seed0-coalition-virtual");
+    let (earlier, later) = (earlier.display(), run.folder.display());
+    let ended = run
+        .place
+        .run(&format!("report {earlier} {later} --output both.html"));
+    assert_eq!(ended.code, Some(0), "{}", ended.error);
+    let mut tab = browser.open(&run.place.path("both.html"));
+    let note = tab.text("#releases");
+    let releases = concat!("A from 0.1.0, B from ", env!("CARGO_PKG_VERSION"));
+    assert!(note.contains(releases), "{note}");
+    tab.assert_no_errors();
+}
+
+#[test]
+#[ignore = "needs a browser"]
 fn a_comparison_shows_differences_in_settings_and_metrics() {
     let browser = Browser::shared();
     let others = [
@@ -33,6 +52,7 @@ fn a_comparison_shows_differences_in_settings_and_metrics() {
     let (run, page) = compared(SIXTY, &others);
     let mut tab = browser.open(&page);
     assert_eq!(tab.text("h1"), "Comparison of 3 runs");
+    assert_eq!(tab.text("#releases"), "");
     let settings = tab.rows("#settings");
     let row = |field: &str| {
         settings

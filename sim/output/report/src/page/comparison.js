@@ -123,6 +123,22 @@ function showRuns() {
   );
 }
 
+/** Says which release has made each run, if these differ. */
+function showReleases() {
+  if (RUNS.every(({ release }) => release === RUNS[0].release)) return;
+  const releases = RUNS.map(
+    ({ release }, position) => `${LETTERS[position]} from ${release}`,
+  );
+  const note = byId("releases");
+  note.hidden = false;
+  note.append(
+    element("strong", "These runs are from different releases of Huddle:"),
+    ` ${releases.join(", ")}. Their metrics may be defined differently, and` +
+      " equal seeds do not give equal runs. For a fair comparison, run them" +
+      " again with one release.",
+  );
+}
+
 /** The metrics that differ most, each with its highest and its lowest value. */
 function showDifferences() {
   byId("differences-title").parentElement.hidden =
@@ -491,6 +507,7 @@ function showCurves() {
 
 function begin() {
   readColors();
+  showReleases();
   showDifferences();
   showRuns();
   showPanes();

@@ -139,6 +139,7 @@ fn run(Compared { name, recording }: &Compared) -> Value {
         "scenario": summary.scenario,
         "strategy": summary.strategy_in_words(),
         "runtime": format!("{}, seed {}", summary.runtime, summary.seed),
+        "release": summary.version,
         "verdict": verdict,
         "metrics": metrics(recording),
         "job_noun": Facets::of(&recording.sections).job_role(summary).noun(),
