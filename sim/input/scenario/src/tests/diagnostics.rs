@@ -377,14 +377,14 @@ fn listed_jobs_beyond_the_limit_are_refused_unless_their_arrivals_end_before() {
         let kind = |number| format!("k{number}: {{demand: {{cpu: 1}}, replicas: 50000{more}}}");
         let jobs = (0..kinds).map(kind).collect::<Vec<_>>().join(", ");
         without_request(&format!(
-            "container: {{nodes: {{a: {{cpu: 4}}}}}}\nresources: {{cpu: {{}}}}\n\
+            "container: {{nodes: {{a: {{cpu: 100}}}}}}\nresources: {{cpu: {{}}}}\n\
              request:\nmapping:\nworkload: {{jobs: {{{jobs}}}, arrivals: {{interval: 1s}}, {rest}}}"
         ))
     };
     for (more, rest) in [
         ("", "order: listed"),
         ("", "order: listed, until: {time: 80s}"),
-        (", weight: 0", "until: {time: 1h}"),
+        (", weight: 0, running: [a]", "until: {time: 1h}"),
     ] {
         let refused = reported(&scenario(81, more, rest));
         let expected = "too many jobs: 4050000, the limit is 4000000";
