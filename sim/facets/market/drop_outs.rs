@@ -16,6 +16,7 @@ use huddle_record::{
 
 use super::history::Standing;
 use super::last_prices::LastPrices;
+use crate::views::chart::disruptions;
 
 const FILE_NAME: &str = "drop_outs.csv";
 
@@ -143,6 +144,10 @@ pub fn migrate(recording: &Recording) -> Option<DropOuts> {
         let later = rows.partition_point(|row| row.at_ms <= at_ms);
         advance((request, bid.bidder.as_str()), later.saturating_sub(1));
     }
+
+    // The folder does not say whether the bids of these nodes still count.
+    let gone = disruptions::stopped(&recording.summary.disruptions);
+    first_rows.retain(|(_, node), _| !gone.contains(node));
 
     let losers = first_rows
         .into_iter()

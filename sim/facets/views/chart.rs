@@ -2,7 +2,7 @@
 
 pub mod captions;
 pub mod convergence;
-pub(super) mod disruptions;
+pub(crate) mod disruptions;
 pub mod heading;
 pub mod headline;
 pub mod holders;
