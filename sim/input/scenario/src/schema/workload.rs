@@ -13,7 +13,9 @@ use std::sync::Arc;
 use huddle_problem::model::UNLIMITED;
 use huddle_problem::plan::MILLISECOND;
 use huddle_problem::wording::milliseconds;
-use huddle_problem::workload::{Listed, Rule, Source, Until, WHOLE, WhenFull, Workload, Worth};
+use huddle_problem::workload::{
+    Kind, Listed, Rule, Source, Until, WHOLE, WhenFull, Workload, Worth,
+};
 
 use super::duration::{PERCENT, millionths};
 use super::prelude::*;
@@ -316,37 +318,32 @@ fn check_time(until: &Cursor, workload: &Workload) -> Option<()> {
 
 /// Refuses more listed jobs than a run can have, unless a limit ends their arrivals early enough.
 fn check_listed(at: &Cursor, workload: &Workload) -> Option<()> {
-    let until = &workload.until;
-    // These limits have their own checks.
-    if until.jobs.is_some() || until.requested.is_some() || at.context.is_stored {
+    if workload.until.jobs.is_some() || at.context.is_stored || !at.context.is_empty() {
         return None;
     }
-    let arrives_in_time = |(number, job): &(usize, &Listed)| {
-        let arrives = match &workload.arrivals {
-            Some(interval) => interval.mean() * *number as f64,
-            None => job.arrives as f64,
-        };
-        until.time.is_none_or(|last| arrives <= last as f64)
-    };
-    let jobs: u64 = match &workload.source {
+    let copies = |kind: &Kind| u64::from(kind.replicas);
+    let listed: u64 = match &workload.source {
         Source::Listed(list) => {
-            let arriving = list.iter().enumerate().filter(arrives_in_time);
-            let kinds = arriving.filter_map(|(_, job)| workload.kinds.get(job.kind as usize));
-            kinds.map(|kind| u64::from(kind.replicas)).sum()
+            let kinds = list.iter().map(|job| &workload.kinds[job.kind as usize]);
+            kinds.map(copies).sum()
         }
         Source::Kinds => {
-            let once = workload.kinds.iter().filter(|kind| kind.weight == 0.0);
-            once.map(|kind| u64::from(kind.replicas)).sum()
+            let unsampled = workload.kinds.iter().filter(|kind| kind.weight == 0.0);
+            unsampled.map(copies).sum()
         }
         Source::Shuffled(_) => return None,
     };
     let most = Workload::MAX_JOBS;
-    (jobs > most).then(|| {
-        at.refuse(
-            format!("too many jobs: {jobs}, the limit is {most}"),
-            format!("to run only the first ones, write `until: {{jobs: {most}}}`").as_str(),
-        );
-    })
+    if listed <= most {
+        return None;
+    }
+    if at.get("until").is_some() && workload.jobs(at.container()?, 0).len() as u64 <= most {
+        return None;
+    }
+    at.fail(
+        format!("too many jobs: {listed}, the limit is {most}"),
+        format!("to run only the first ones, write `until: {{jobs: {most}}}`").as_str(),
+    )
 }
 
 fn check_count(at: &Cursor, jobs: f64) -> Option<()> {

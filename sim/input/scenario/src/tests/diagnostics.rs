@@ -391,7 +391,7 @@ fn listed_jobs_beyond_the_limit_are_refused_unless_their_arrivals_end_before() {
         assert!(refused.contains(expected), "{refused}");
         load(&scenario(80, more, rest)).unwrap();
     }
-    for until in ["time: 79s", "jobs: 4000000"] {
+    for until in ["time: 79s", "jobs: 4000000", "requested: {cpu: 100%}"] {
         let rest = format!("order: listed, until: {{{until}}}");
         load(&scenario(81, "", &rest)).unwrap();
     }
