@@ -5,6 +5,7 @@ use std::path::Path;
 
 use huddle_sim::facets::Facets;
 use huddle_sim::record::FormatVersion;
+use itertools::Itertools;
 use serde_json::{Value as Json, json};
 
 use crate::place::{Ended, Place};
@@ -330,9 +331,56 @@ fn jobs_are_explained_in_full_although_their_reasons_were_stored_in_other_words(
         first["why"] = json!("no room");
         first.as_object_mut().unwrap().remove("example_at_ms");
     }
+    summary["disturbed"]["events"][0]["what"] = json!("b goes down");
     fs::write(place.path(&file), summary.to_string()).unwrap();
     let again = done(&place, &explain);
     assert_eq!((again.output, again.error), (plain.output, String::new()));
+}
+
+#[test]
+fn a_summary_of_a_market_is_not_explained_by_a_run_that_pays_other_nodes() {
+    let place = files_of("0.3.0");
+    done(&place, "run market.yaml --record summary -o new");
+    let folder = "new/market/seed0-contract_net-virtual";
+    let explain = format!("explain {folder} 0");
+    assert_eq!(done(&place, &explain).error, "");
+
+    let file = format!("{folder}/summary.json");
+    let mut summary = read_json(&place, &file);
+    summary["payments"][0]["node"] = json!("dear");
+    fs::write(place.path(&file), summary.to_string()).unwrap();
+    let ended = place.run(&explain);
+    assert_eq!(ended.code, Some(2), "{ended:?}");
+    assert!(ended.error.contains("only its summary"), "{ended:?}");
+}
+
+#[test]
+fn the_events_tell_of_the_same_drop_outs_as_their_table_also_if_a_bidder_is_gone() {
+    for (seed, event) in (0..).zip(["leave: n-0", "crash: n-1", "crash: n-2", "leave: n-3"]) {
+        let scenario = format!(
+            "version: 1\nname: it\ncontainer:\n  \
+             pools: {{n: {{count: 5, type: b}}}}\n  generate: {{topology: complete}}\n  seed: {seed}\n  \
+             attributes: {{worth: {{uniform: [1, 20]}}}}\n\
+             request: {{nodes: {{lot: {{type: lot}}}}}}\nmapping: {{lot: b}}\n\
+             credits: worth\nbidding: {{strategy: prices}}\n\
+             network: {{latency: {{uniform: [1ms, 9ms]}}}}\nevents: [{{at: 2s, {event}}}]\n"
+        );
+        let place = Place::with(&[("it.yaml", &scenario)]);
+        done(&place, "run --no-charts it.yaml");
+        let folder = "output/it/seed0-prices-virtual";
+        // Without the prices: several can stand in turn within the instant of a bid.
+        let explained = || {
+            let text = done(&place, &format!("explain {folder}")).output;
+            let words = text.split_whitespace().collect_vec();
+            let pairs = words.iter().tuple_windows();
+            let kept = pairs.filter(|(before, _)| **before != "of");
+            kept.map(|(_, word)| word).join(" ")
+        };
+        let recorded = explained();
+        assert!(recorded.contains("dropped out"), "{recorded}");
+        fs::remove_file(place.path(&format!("{folder}/drop_outs.csv"))).unwrap();
+        assert_eq!(explained(), recorded, "{event}");
+    }
 }
 
 /// Asserts that the study in `merged` has every column of the stored runs, with the same cells.

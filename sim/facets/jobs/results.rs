@@ -187,8 +187,8 @@ pub fn repeats(recorded: &Recording, outcome: &Outcome) -> bool {
     let jobs = &recorded.jobs.replay.jobs;
     let mut again = summarise(&outcome.run, outcome.jobs(), outcome.messages);
     let mut before = summary.jobs().clone();
-    forget_reasons(&mut again);
-    forget_reasons(&mut before);
+    forget_words(&mut again);
+    forget_words(&mut before);
     if before.measurement.is_none() && again.measurement.take().is_some() {
         // An earlier release has taken these means over the whole run, so they cannot be compared.
         again.allocated.clone_from(&before.allocated);
@@ -201,14 +201,23 @@ pub fn repeats(recorded: &Recording, outcome: &Outcome) -> bool {
     // It is compared as it would be stored.
     let again =
         serde_json::to_string(&again).and_then(|text| serde_json::from_str::<JobsSummary>(&text));
-    again.is_ok_and(|again| again == before)
-        && (jobs.is_empty() || *jobs == replay::replay(&outcome.run, outcome.jobs()).jobs)
+    if !again.is_ok_and(|again| again == before) {
+        return false;
+    }
+    if jobs.is_empty() {
+        // Only the accounts of a market tell which nodes have got the jobs.
+        crate::market::jobs::has_same_payments(summary, outcome)
+    } else {
+        *jobs == replay::replay(&outcome.run, outcome.jobs()).jobs
+    }
 }
 
-/// Reasons are no part of how a run ends, and each release may word and group them in its own way.
-fn forget_reasons(summary: &mut JobsSummary) {
+/// Reasons and descriptions are no part of how a run ends, and each release may word and group them
+/// in its own way.
+fn forget_words(summary: &mut JobsSummary) {
     summary.unplaced.clear();
     for event in summary.disruptions.iter_mut().flat_map(|it| &mut it.events) {
+        event.what.clear();
         event.unplaced.clear();
     }
 }
@@ -291,8 +300,16 @@ pub fn warnings(run: &Run, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Strin
             counted(outcome.awards.outbid, "refused job")
         )
     });
+    let too_many = (outcome.jobs.len() as u64 > Workload::MAX_JOBS).then(|| {
+        format!(
+            "More than {} were due, which is the limit of a run, so later ones may be left out. \
+             Set `workload.until.jobs`.",
+            counted(Workload::MAX_JOBS, "job")
+        )
+    });
     chain!(
         time_up,
+        too_many,
         nothing_measured(outcome),
         forgotten(plan, outcome),
         late_servers(run),

@@ -18,6 +18,11 @@ pub fn explain(
     question: &Question,
     answers: &mut dyn Answers,
 ) -> Result<(), Unexplained> {
+    ensure!(
+        folder.join(StoredJob::FILE_NAME).exists(),
+        "no job can be explained: the run has recorded only its summary, and {}",
+        printable(cause.trim_end())
+    );
     only_recorded(cause, answers);
     ensure!(
         !question.names.is_empty(),

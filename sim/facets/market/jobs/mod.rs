@@ -37,6 +37,7 @@ pub use self::metrics::superseded_metrics;
 pub use self::series::{Interval, intervals};
 pub(crate) use self::tables::add_columns_of_jobs;
 use self::totals::Totals;
+use super::payments::Account;
 use super::{PAYMENTS, Payments, payments, screen};
 use crate::page::{Module, PageData, modules};
 use crate::{Facet, Files, Keys, Presentation, Purpose, Results, Shown, invariant};
@@ -66,6 +67,17 @@ pub(crate) fn check_end_of_rent(plan: &Plan, workload: &Workload) -> Result<(), 
         kind.name
     );
     Err(Unsupported::at("bidding.per", reason))
+}
+
+/// Whether each node is paid in a run what a stored summary says; true of a run without payments.
+pub(crate) fn has_same_payments(stored: &Summary, outcome: &Outcome) -> bool {
+    let Some((before, ledger)) = stored.sections.get::<Totals>().zip(outcome.sections.get()) else {
+        return true;
+    };
+    let again = Totals::of(&outcome.run.plan, outcome.jobs(), ledger);
+    let [before, again] = [before, again].map(|totals| totals.payments.into_iter());
+    let paid = |account: Account| (account.node, account.payment);
+    before.map(paid).eq(again.map(paid))
 }
 
 fn ledger(outcome: &Outcome) -> &Ledger {

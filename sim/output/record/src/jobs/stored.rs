@@ -25,12 +25,15 @@ pub struct StoredJob {
 }
 
 impl StoredJob {
+    /// Name of the table in the folder of a run. At the record level `summary`, there is none.
+    pub const FILE_NAME: &str = "jobs.parquet";
+
     /// Reads all jobs from the folder of a run.
     ///
     /// # Errors
     /// When the table is missing or damaged.
     pub fn read_all(folder: &Path) -> Result<Vec<Self>, ReadError> {
-        read_file(&folder.join("jobs.parquet"), MAX_WHOLE_BYTES, |file| {
+        read_file(&folder.join(Self::FILE_NAME), MAX_WHOLE_BYTES, |file| {
             let read = || -> Result<Vec<Self>, FileError> {
                 let table = SerializedFileReader::new(file)?;
                 let rows = table.get_row_iter(None)?.enumerate();
