@@ -300,16 +300,8 @@ pub fn warnings(run: &Run, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Strin
             counted(outcome.awards.outbid, "refused job")
         )
     });
-    let too_many = (outcome.jobs.len() as u64 > Workload::MAX_JOBS).then(|| {
-        format!(
-            "More than {} were due, which is the limit of a run, so later ones may be left out. \
-             Set `workload.until.jobs`.",
-            counted(Workload::MAX_JOBS, "job")
-        )
-    });
     chain!(
         time_up,
-        too_many,
         nothing_measured(outcome),
         forgotten(plan, outcome),
         late_servers(run),

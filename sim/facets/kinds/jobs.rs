@@ -12,6 +12,7 @@ use huddle_problem::outcome::{Outcome, Verdict};
 use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::{Plan, RecordLevel, RuntimeKind};
 use huddle_problem::run::Run;
+use huddle_problem::workload::Workload;
 use huddle_record::Summary;
 use huddle_runtime::client::Client;
 use huddle_runtime::jobs::{self, Served};
@@ -47,6 +48,7 @@ impl JobsKind {
         }?;
         let is_complete = outcome.verdict == Verdict::Completed;
         if let Some(jobs) = &mut outcome.jobs {
+            check_count(jobs.jobs.len())?;
             huddle_refusals::explain(run, jobs, is_complete);
             if is_market(&run.plan) {
                 outcome.sections.insert(Ledger::of(run, jobs, is_complete));
@@ -54,6 +56,19 @@ impl JobsKind {
         }
         Ok((outcome, clients))
     }
+}
+
+/// Refuses a run with too many jobs. If they are random, the reader knows only their mean number.
+fn check_count(jobs: usize) -> Result<(), Unsupported> {
+    let most = Workload::MAX_JOBS;
+    if jobs as u64 <= most {
+        return Ok(());
+    }
+    let reason = format!(
+        "with this seed, more jobs arrive than the limit of {most}; end their arrivals earlier \
+         with `workload.until.jobs`"
+    );
+    Err(Unsupported::at("workload.until", reason))
 }
 
 impl Kind for JobsKind {

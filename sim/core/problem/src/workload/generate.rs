@@ -123,9 +123,8 @@ pub(super) fn jobs(workload: &Workload, container: &Container, seed: u64) -> Vec
             is_over |= until.time.is_some_and(|last| arrives > last);
             is_over |= Some(jobs.len() as u64) == until.jobs;
             let runs_there = runs_already && (copy as usize) < kind.running.len();
-            // The reader can only estimate how many jobs arrive at random, so a run may have more
-            // than the limit. This bound keeps an endless workload from exhausting the memory.
-            if jobs.len() as u64 == 2 * Workload::MAX_JOBS {
+            // One job more than the limit tells the caller that there are too many.
+            if jobs.len() as u64 > Workload::MAX_JOBS {
                 break 'all;
             } else if is_over && !runs_there {
                 break;

@@ -318,7 +318,7 @@ fn check_time(until: &Cursor, workload: &Workload) -> Option<()> {
 
 /// Refuses more listed jobs than a run can have, unless a limit ends their arrivals early enough.
 fn check_listed(at: &Cursor, workload: &Workload) -> Option<()> {
-    if workload.until.jobs.is_some() || at.context.is_stored || !at.context.is_empty() {
+    if workload.until.jobs.is_some() || !at.context.is_empty() {
         return None;
     }
     let copies = |kind: &Kind| u64::from(kind.replicas);
